@@ -106,11 +106,10 @@ final class Supervisor {
       CompletableFuture<Void> aborted = new CompletableFuture<>();
       aborted
           .orTimeout(ABORT_SECONDS, TimeUnit.SECONDS)
-          .exceptionally(
-              late -> {
-                ProcessExit.fail(cause);
-                return null;
-              });
+          .exceptionally(late -> {
+            ProcessExit.fail(cause);
+            return null;
+          });
       NodeSalvage salvage = new NodeSalvage(present);
       if (!closed && (needsOnlyRestart(cause) || salvage.isDamage(cause))) {
         Thread thread = new Thread(() -> restart(salvage, cause, aborted), "restart");

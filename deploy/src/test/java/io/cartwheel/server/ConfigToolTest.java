@@ -50,7 +50,8 @@ class ConfigToolTest {
         b: set and saved
         gateway own-\\S+: keeps its own slowlog-max-len 7; .* -p %d slowlog-max-len 256
         gateway plain-\\S+: has the same value
-        $"""
+        $\
+        """
             .formatted(ports.get("own")),
         said);
     restart("b");
@@ -59,7 +60,8 @@ class ConfigToolTest {
         """
         slowlog-log-slower-than +-1 +all members, all gateways
         slowlog-max-len +256 +all members, gateway plain-\\S+
-        slowlog-max-len +7 +gateway own-""");
+        slowlog-max-len +7 +gateway own-\
+        """);
 
     CliRun.of(said.replaceFirst("(?s).*: cartwheel ([^\n]*).*", "$1")).text();
     assertTrue(Files.readString(file("own")).contains("slowlog-max-len = \"256\""));

@@ -32,11 +32,10 @@ final class EagerConstructors {
     }
     return caller.getCallsFromSelf().stream()
         .filter(call -> !call.isDeclaredInLambda())
-        .map(
-            call ->
-                startsWork(call)
-                    ? Optional.of(call.getName())
-                    : call.getTarget().resolveMember().flatMap(callee -> chainFrom(callee, seen)))
+        .map(call ->
+            startsWork(call)
+                ? Optional.of(call.getName())
+                : call.getTarget().resolveMember().flatMap(callee -> chainFrom(callee, seen)))
         .flatMap(Optional::stream)
         .findFirst()
         .map(rest -> caller.getOwner().getSimpleName() + "." + caller.getName() + " > " + rest);

@@ -102,11 +102,10 @@ class InitCommandTest {
             .toList());
     assertFalse(config.matches("(?s).*\\bhttp\\b.*"), config);
     Map.of("10.0.0.1", "127.0.0.1 -10.0.0.1", "d.invalid", "0.0.0.0 -::")
-        .forEach(
-            (host, bind) -> {
-              assertEquals(bind, texts(host + "/gateway.conf").get("http.bind"));
-              assertTrue(settings(host + "/gateway.conf").yes("http.tls"));
-            });
+        .forEach((host, bind) -> {
+          assertEquals(bind, texts(host + "/gateway.conf").get("http.bind"));
+          assertTrue(settings(host + "/gateway.conf").yes("http.tls"));
+        });
     for (String folder : List.of("10.0.0.2", "127.0.0.1-7000")) {
       assertFalse(settings(folder + "/gateway.conf").isGiven("http.bind"), folder);
     }

@@ -141,9 +141,8 @@ class InitializedClusterTest {
     init("--renew --days 800");
     long laterMillis = Instant.now().plus(Duration.ofDays(799)).toEpochMilli();
     for (Server server : servers) {
-      await(
-          () ->
-              (Long) server.metrics().getGauges().get(TlsMetrics.EXPIRY).getValue() > laterMillis);
+      await(() ->
+          (Long) server.metrics().getGauges().get(TlsMetrics.EXPIRY).getValue() > laterMillis);
     }
 
     int port = OneNode.freePort();

@@ -32,16 +32,14 @@ class MetricTableTest {
       }
     }
     List<String> wrong = new ArrayList<>();
-    registered.forEach(
-        (name, metric) -> {
-          Type type = metric instanceof Histogram ? Type.HISTOGRAM : null;
-          List<Metric> described =
-              MetricTable.ALL.stream().filter(one -> describes(one, name)).toList();
-          if (described.size() != 1
-              || (type == null) == (described.get(0).type() == Type.HISTOGRAM)) {
-            wrong.add(name + " is described by " + described);
-          }
-        });
+    registered.forEach((name, metric) -> {
+      Type type = metric instanceof Histogram ? Type.HISTOGRAM : null;
+      List<Metric> described =
+          MetricTable.ALL.stream().filter(one -> describes(one, name)).toList();
+      if (described.size() != 1 || (type == null) == (described.get(0).type() == Type.HISTOGRAM)) {
+        wrong.add(name + " is described by " + described);
+      }
+    });
     for (Metric described : MetricTable.ALL) {
       if (registered.keySet().stream().noneMatch(name -> describes(described, name))) {
         wrong.add(described.name() + " is not registered");

@@ -86,11 +86,10 @@ class RotateCommandTest {
   private static Map<String, String> comparable(Map<String, String> files) {
     CaBundle trusted = CaBundle.parse(files.getOrDefault("ca.crt", ""));
     Map<String, String> texts = new HashMap<>(files);
-    texts.replaceAll(
-        (name, text) ->
-            name.endsWith("node.pem")
-                ? trusted.issuerOf(text).orElseThrow()
-                : text.replaceAll("CACERT=.*", ""));
+    texts.replaceAll((name, text) ->
+        name.endsWith("node.pem")
+            ? trusted.issuerOf(text).orElseThrow()
+            : text.replaceAll("CACERT=.*", ""));
     return texts;
   }
 

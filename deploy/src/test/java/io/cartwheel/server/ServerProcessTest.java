@@ -80,10 +80,9 @@ class ServerProcessTest {
     assertEquals(null, save(process(ServerProcessTest::copy)));
     List<Path> before = copies();
     ServerProcess failing =
-        process(
-            target -> {
-              throw new StorageException("the disk is full");
-            });
+        process(target -> {
+          throw new StorageException("the disk is full");
+        });
     long last = failing.saves().lastMillis();
     assertEquals("the disk is full", save(failing));
     assertTrue(failing.saves().lastFailed());
@@ -95,15 +94,14 @@ class ServerProcessTest {
   void oneCopyIsMadeAtATime() throws Exception {
     CountDownLatch end = new CountDownLatch(1);
     ServerProcess process =
-        process(
-            target -> {
-              try {
-                end.await();
-              } catch (InterruptedException e) {
-                throw new IllegalStateException(e);
-              }
-              copy(target);
-            });
+        process(target -> {
+          try {
+            end.await();
+          } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+          }
+          copy(target);
+        });
     CompletableFuture<String> ended = new CompletableFuture<>();
     assertTrue(process.save(ended::complete));
     assertFalse(process.save(failure -> {}));

@@ -74,12 +74,11 @@ class UnixSocketTest {
 
     try (ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
       UnixSocket.of(settings)
-          .listen(
-              staged -> {
-                server.bind(UnixDomainSocketAddress.of(staged));
-                assertEquals("rwx------", rightsOf(staged.getParent()));
-                assertFalse(Files.exists(path));
-              });
+          .listen(staged -> {
+            server.bind(UnixDomainSocketAddress.of(staged));
+            assertEquals("rwx------", rightsOf(staged.getParent()));
+            assertFalse(Files.exists(path));
+          });
       SocketChannel.open(UnixDomainSocketAddress.of(path)).close();
     }
 

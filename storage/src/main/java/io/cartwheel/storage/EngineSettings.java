@@ -29,14 +29,13 @@ public final class EngineSettings {
     this.given = Map.copyOf(given);
     String known = names.isEmpty() ? "the engine '" + engine + "' has none" : "one of " + names;
     new TreeMap<>(given)
-        .forEach(
-            (name, value) -> {
-              if (!names.contains(name)) {
-                // A misspelled name does not tell whether its value is a password.
-                String shown = value.matches("[0-9]{1,3}") ? value : "(not shown)";
-                throw refused(name, shown, "unknown setting; " + known);
-              }
-            });
+        .forEach((name, value) -> {
+          if (!names.contains(name)) {
+            // A misspelled name does not tell whether its value is a password.
+            String shown = value.matches("[0-9]{1,3}") ? value : "(not shown)";
+            throw refused(name, shown, "unknown setting; " + known);
+          }
+        });
   }
 
   /** The name of the engine. */

@@ -99,11 +99,10 @@ class ForeignStore implements BackingStore {
   }
 
   final void run(Runnable call) {
-    call(
-        () -> {
-          call.run();
-          return true;
-        });
+    call(() -> {
+      call.run();
+      return true;
+    });
   }
 
   /** Passes on the errors that the contract knows. */

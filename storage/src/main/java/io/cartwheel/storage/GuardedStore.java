@@ -100,12 +100,11 @@ public final class GuardedStore implements BackingStore {
     if (!rows.hasNext()) {
       return;
     }
-    change(
-        () -> {
-          files.put(table, rows);
-          files.seal();
-          return true;
-        });
+    change(() -> {
+      files.put(table, rows);
+      files.seal();
+      return true;
+    });
   }
 
   /** Something that writes to the files. */

@@ -117,12 +117,11 @@ class CompactionTest {
   }
 
   private static void assertRows(Map<byte[], byte[]> expected, StorageIterator stored) {
-    expected.forEach(
-        (key, value) -> {
-          assertTrue(stored.next());
-          assertArrayEquals(key, stored.key());
-          assertArrayEquals(value, stored.value());
-        });
+    expected.forEach((key, value) -> {
+      assertTrue(stored.next());
+      assertArrayEquals(key, stored.key());
+      assertArrayEquals(value, stored.value());
+    });
     assertFalse(stored.next());
   }
 

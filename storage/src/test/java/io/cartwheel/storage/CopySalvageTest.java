@@ -70,7 +70,10 @@ class CopySalvageTest {
     try (Stream<Path> files = Files.list(data);
         RandomAccessFile file =
             new RandomAccessFile(
-                files.map(Path::toFile).max(Comparator.comparingLong(f -> f.length())).orElseThrow(),
+                files
+                    .map(Path::toFile)
+                    .max(Comparator.comparingLong(f -> f.length()))
+                    .orElseThrow(),
                 "rw")) {
       file.seek(file.length() / 2);
       file.write(new byte[20_000]);

@@ -71,13 +71,12 @@ public final class AntiEntropy implements RepairView {
     for (RepairShard shard : shards) {
       shard
           .loop()
-          .execute(
-              () -> {
-                asked.forEach(shard::repair);
-                if (missing.decrementAndGet() == 0) {
-                  noted.run();
-                }
-              });
+          .execute(() -> {
+            asked.forEach(shard::repair);
+            if (missing.decrementAndGet() == 0) {
+              noted.run();
+            }
+          });
     }
     return true;
   }

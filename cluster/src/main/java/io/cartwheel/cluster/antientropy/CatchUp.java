@@ -122,12 +122,11 @@ public final class CatchUp {
       }
     }
     due.keySet().removeAll(rounds.keySet());
-    due.forEach(
-        (peer, partitions) -> {
-          Round round = new Round(peer, partitions);
-          rounds.put(peer, round);
-          round.start();
-        });
+    due.forEach((peer, partitions) -> {
+      Round round = new Round(peer, partitions);
+      rounds.put(peer, round);
+      round.start();
+    });
     lastTickTime = ports.hybrid().now();
     lastTickNanos = ports.clock().monotonicNanos();
   }

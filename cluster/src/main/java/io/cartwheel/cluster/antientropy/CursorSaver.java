@@ -64,14 +64,13 @@ public final class CursorSaver implements ShardService {
       start();
       return;
     }
-    rows.whenOnDisk(
-        () ->
-            disk.onIo(
-                () -> stored.put(this::isOfShard, now),
-                shard.loop(),
-                isStored -> {
-                  saved = isStored ? now : saved;
-                  start();
-                }));
+    rows.whenOnDisk(() ->
+        disk.onIo(
+            () -> stored.put(this::isOfShard, now),
+            shard.loop(),
+            isStored -> {
+              saved = isStored ? now : saved;
+              start();
+            }));
   }
 }

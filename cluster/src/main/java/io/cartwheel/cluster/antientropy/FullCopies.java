@@ -274,12 +274,11 @@ public final class FullCopies implements Refills {
       replica.terms = entry.terms();
       entry
           .places()
-          .forEach(
-              (peer, place) -> {
-                Cursor cursor = new Cursor(partition, partitions);
-                cursor.moveTo(place);
-                replica.cursors.put(peer, cursor);
-              });
+          .forEach((peer, place) -> {
+            Cursor cursor = new Cursor(partition, partitions);
+            cursor.moveTo(place);
+            replica.cursors.put(peer, cursor);
+          });
     }
   }
 
@@ -311,11 +310,10 @@ public final class FullCopies implements Refills {
       boolean isLeft =
           isOwn(share.partitionAt(i))
               && ring.owners(share.partitionAt(i)).committed().stream()
-                  .anyMatch(
-                      owner ->
-                          !owner.equals(ring.self())
-                              && counts.test(owner)
-                              && replica.isToCopyWith(owner));
+                  .anyMatch(owner ->
+                      !owner.equals(ring.self())
+                          && counts.test(owner)
+                          && replica.isToCopyWith(owner));
       count += isLeft ? 1 : 0;
     }
     return count;

@@ -79,13 +79,12 @@ public final class StoredCursors {
     entries.putAll(now);
     ByteWriter out = new ByteWriter().writeByte(FORMAT).writeVarint(salvages);
     out.writeVarint(entries.size());
-    entries.forEach(
-        (partition, entry) -> {
-          out.writeVarint(partition).writeBoolean(entry.isEmpty).writeLong(entry.terms);
-          out.writeVarint(entry.places.size());
-          entry.places.forEach(
-              (source, place) -> out.writeString(source.value()).writeBytes(place.bytes()));
-        });
+    entries.forEach((partition, entry) -> {
+      out.writeVarint(partition).writeBoolean(entry.isEmpty).writeLong(entry.terms);
+      out.writeVarint(entry.places.size());
+      entry.places.forEach(
+          (source, place) -> out.writeString(source.value()).writeBytes(place.bytes()));
+    });
     return memory.tryPut(NAME, out.toByteArray());
   }
 }

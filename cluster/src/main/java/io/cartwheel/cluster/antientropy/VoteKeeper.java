@@ -171,11 +171,10 @@ public final class VoteKeeper implements ShardService, Votes.Succession {
       return;
     }
     store(partition, false);
-    promises.whenSynced(
-        () -> {
-          write.run();
-          new Bequest(partition, step, epoch, directory).offer();
-        });
+    promises.whenSynced(() -> {
+      write.run();
+      new Bequest(partition, step, epoch, directory).offer();
+    });
   }
 
   /** In no order, because the step after a move often changes that within milliseconds. */

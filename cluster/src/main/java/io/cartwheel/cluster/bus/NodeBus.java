@@ -182,10 +182,9 @@ public final class NodeBus implements ClusterBus {
     Shard shard = partOf(key).shard;
     shard
         .loop()
-        .execute(
-            () ->
-                new TrackOperation(shard, onEnded)
-                    .start(key, readMillis, settings.replicaTimeoutMillis));
+        .execute(() ->
+            new TrackOperation(shard, onEnded)
+                .start(key, readMillis, settings.replicaTimeoutMillis));
   }
 
   @Override

@@ -52,13 +52,12 @@ final class ChangedElements {
 
   /** Shows the rows that the replicas need. */
   void forEach(Row head, Map<EntryId, Row> rows, BiConsumer<EntryId, Row> action) {
-    changed.forEach(
-        (id, isNew) -> {
-          Row row = ElementSieve.sift(Objects.requireNonNull(rows.get(id)), head.elements());
-          if (!row.isEmpty() && !(isNew && isPlainTombstone(row))) {
-            action.accept(id, row);
-          }
-        });
+    changed.forEach((id, isNew) -> {
+      Row row = ElementSieve.sift(Objects.requireNonNull(rows.get(id)), head.elements());
+      if (!row.isEmpty() && !(isNew && isPlainTombstone(row))) {
+        action.accept(id, row);
+      }
+    });
   }
 
   /**

@@ -100,9 +100,8 @@ public record CollectionMetadata(long bornMillis, byte[] note) {
     return !string.isCollection()
         && string.type() != Sibling.EMPTIED
         && row.siblings().stream()
-            .anyMatch(
-                live ->
-                    !live.isCollection() && live.isLive(nowMillis) && !live.isLaterThan(string));
+            .anyMatch(live ->
+                !live.isCollection() && live.isLive(nowMillis) && !live.isLaterThan(string));
   }
 
   /**

@@ -37,11 +37,10 @@ public record PackBase(Pack pack, long fingerprint) {
       return null;
     }
     List<Draft.Made> merged = new ArrayList<>();
-    copy.forEachChange(
-        (id, row) -> {
-          StoredRow before = id instanceof Key ? pack.head() : pack.find(id.element());
-          merged.add(new Draft.Made(id, before, before.merge(row)));
-        });
+    copy.forEachChange((id, row) -> {
+      StoredRow before = id instanceof Key ? pack.head() : pack.find(id.element());
+      merged.add(new Draft.Made(id, before, before.merge(row)));
+    });
     for (Draft.Made row : merged) {
       // The receiver of a summarized swap applies the vector limit only to the head.
       if (row.after().row().context().size() > copy.head().context().size()) {

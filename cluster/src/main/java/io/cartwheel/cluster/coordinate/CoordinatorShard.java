@@ -312,11 +312,8 @@ public final class CoordinatorShard implements ShardService {
    */
   public void whenIdle(BooleanSupplier isCancelled, Runnable task) {
     loop()
-        .execute(
-            () ->
-                await(
-                    () -> isCancelled.getAsBoolean() || watchBoundedRequests().getAsBoolean(),
-                    task));
+        .execute(() ->
+            await(() -> isCancelled.getAsBoolean() || watchBoundedRequests().getAsBoolean(), task));
   }
 
   /**
@@ -334,15 +331,13 @@ public final class CoordinatorShard implements ShardService {
   public void whenReplicated(Runnable task) {
     // In a later turn: a write that has been executed begins its replication at the end of its own.
     loop()
-        .execute(
-            () ->
-                loop()
-                    .schedule(
-                        1,
-                        () ->
-                            await(
-                                shard.underWay().watchAll(ReplicationRound.class, any -> true),
-                                task)));
+        .execute(() ->
+            loop()
+                .schedule(
+                    1,
+                    () ->
+                        await(
+                            shard.underWay().watchAll(ReplicationRound.class, any -> true), task)));
   }
 
   void await(BooleanSupplier condition, Runnable task) {

@@ -241,10 +241,9 @@ public final class ServingCoordinator implements Coordinator {
     boolean lacksOwners =
         (isTooSmall || ring.keyspaceChange().isFounding())
             && keys.stream()
-                .anyMatch(
-                    key ->
-                        ring.keyspaces().isLinearizable(key)
-                            && ring.ownersOf(key).copies() < Consistency.STRICT_COPIES);
+                .anyMatch(key ->
+                    ring.keyspaces().isLinearizable(key)
+                        && ring.ownersOf(key).copies() < Consistency.STRICT_COPIES);
     if (lacksOwners) {
       done.accept(new Result<>(null, new Failure.NotReady(Consistency.TOO_FEW_MEMBERS)));
     }

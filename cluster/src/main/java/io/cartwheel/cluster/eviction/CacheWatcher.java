@@ -127,11 +127,10 @@ final class CacheWatcher implements RowListener {
   private void handOver() {
     List<Found> batch = written;
     written = new ArrayList<>();
-    home.loop.execute(
-        () -> {
-          batch.forEach(found -> found.cache.add(found.queue, found.key));
-          home.onGrown.run();
-        });
+    home.loop.execute(() -> {
+      batch.forEach(found -> found.cache.add(found.queue, found.key));
+      home.onGrown.run();
+    });
   }
 
   /** Reads all rows of the shard for these new caches; from any thread. */
@@ -198,12 +197,11 @@ final class CacheWatcher implements RowListener {
         next.run();
         return;
       }
-      home.loop.execute(
-          () -> {
-            slice.forEach(found -> found.cache.addSurveyed(found.key));
-            slice.clear();
-            home.store.whenStored(() -> shard.loop().execute(next));
-          });
+      home.loop.execute(() -> {
+        slice.forEach(found -> found.cache.addSurveyed(found.key));
+        slice.clear();
+        home.store.whenStored(() -> shard.loop().execute(next));
+      });
     }
 
     private void onUnswept(Key key, Frontier below) {

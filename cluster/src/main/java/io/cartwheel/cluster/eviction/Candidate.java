@@ -47,14 +47,13 @@ final class Candidate {
     long nowMillis = shard.shard().hybrid().expiry().knownMillis();
     List<VersionReader.Read> reads =
         all.stream()
-            .map(
-                one ->
-                    new VersionReader.Read(
-                        one.entry.key(),
-                        stored -> {
-                          one.state = one.stateIn(stored.row(), deleted, nowMillis);
-                          one.headVersion = stored.row().latestTime();
-                        }))
+            .map(one ->
+                new VersionReader.Read(
+                    one.entry.key(),
+                    stored -> {
+                      one.state = one.stateIn(stored.row(), deleted, nowMillis);
+                      one.headVersion = stored.row().latestTime();
+                    }))
             .toList();
     // The elements of a deleted pack leave the cache's size with the commit.
     shard.reader().readAll(reads, () -> shard.rows().atBoundary(done));

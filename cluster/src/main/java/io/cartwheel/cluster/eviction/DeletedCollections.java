@@ -75,9 +75,8 @@ final class DeletedCollections {
     ports
         .shard()
         .loop()
-        .execute(
-            () ->
-                sweep(List.copyOf(unswept.values()), ports.shard().nanos() + PATIENCE_NANOS, done));
+        .execute(() ->
+            sweep(List.copyOf(unswept.values()), ports.shard().nanos() + PATIENCE_NANOS, done));
   }
 
   private void sweep(List<Deleted> left, long deadlineNanos, Runnable done) {

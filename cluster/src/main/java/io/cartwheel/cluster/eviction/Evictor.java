@@ -213,11 +213,10 @@ public final class Evictor implements ShardService, CacheTraffic {
       Runnable swept = parts.add();
       ofShard.sweep(() -> home.loop().execute(swept));
     }
-    parts.whenEnded(
-        () -> {
-          cache.isSweeping = false;
-          advance();
-        });
+    parts.whenEnded(() -> {
+      cache.isSweeping = false;
+      advance();
+    });
   }
 
   private void onBatchEnded(Cache cache, Pass pass) {

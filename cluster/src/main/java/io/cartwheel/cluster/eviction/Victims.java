@@ -172,20 +172,18 @@ final class Victims {
       byShard.computeIfAbsent(index, any -> new ArrayList<>()).add(item);
     }
     Countdown all = new Countdown();
-    byShard.forEach(
-        (index, own) -> {
-          EvictionPorts shard = shards.get(index);
-          Runnable ended = all.add();
-          Countdown parts = new Countdown();
-          shard
-              .shard()
-              .loop()
-              .execute(
-                  () -> {
-                    work.run(shard, own, parts);
-                    parts.whenEnded(() -> home.loop().execute(ended));
-                  });
-        });
+    byShard.forEach((index, own) -> {
+      EvictionPorts shard = shards.get(index);
+      Runnable ended = all.add();
+      Countdown parts = new Countdown();
+      shard
+          .shard()
+          .loop()
+          .execute(() -> {
+            work.run(shard, own, parts);
+            parts.whenEnded(() -> home.loop().execute(ended));
+          });
+    });
     all.whenEnded(done);
   }
 }

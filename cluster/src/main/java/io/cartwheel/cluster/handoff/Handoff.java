@@ -87,15 +87,14 @@ public final class Handoff implements HeldForOthers, HintsView {
     HandoffShard shard = shards.get(index);
     shard
         .loop()
-        .execute(
-            () -> {
-              shard.held().forEach((name, held) -> sum.merge(name, held, Held::plus));
-              if (index + 1 < shards.size()) {
-                heldFrom(index + 1, sum, done);
-              } else {
-                done.accept(sum);
-              }
-            });
+        .execute(() -> {
+          shard.held().forEach((name, held) -> sum.merge(name, held, Held::plus));
+          if (index + 1 < shards.size()) {
+            heldFrom(index + 1, sum, done);
+          } else {
+            done.accept(sum);
+          }
+        });
   }
 
   @Override

@@ -90,10 +90,9 @@ public final class ClientUsage implements UsageView, ShardService {
     // A node may have gone since the caller has read this node's table.
     shard
         .loop()
-        .execute(
-            () ->
-                idleTimes.add(
-                    key.hash(), millis -> done.accept(Math.min(millis, times.coveredMillis()))));
+        .execute(() ->
+            idleTimes.add(
+                key.hash(), millis -> done.accept(Math.min(millis, times.coveredMillis()))));
   }
 
   @Override

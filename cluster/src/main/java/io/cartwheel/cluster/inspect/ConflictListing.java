@@ -81,12 +81,11 @@ final class ConflictListing {
   }
 
   private LongFunction<Message> question(BitSet partitions) {
-    return Topic.CONFLICTS.question(
-        out ->
-            out.writeBytes(partitions.toByteArray())
-                .writeInt(query.database())
-                .writeVarint(query.cursor())
-                .writeVarint(query.limit()));
+    return Topic.CONFLICTS.question(out ->
+        out.writeBytes(partitions.toByteArray())
+            .writeInt(query.database())
+            .writeVarint(query.cursor())
+            .writeVarint(query.limit()));
   }
 
   /** Answers a peer from the indexes of all shards; on the loop of {@code home}. */

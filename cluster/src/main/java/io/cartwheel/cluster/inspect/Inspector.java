@@ -96,14 +96,13 @@ public final class Inspector implements ConflictsView, HotKeysView, FlushesView,
         new ConflictIndex.Query(all, database, cursor, Math.min(limit, MAX_LIMIT));
     long timeoutMillis = (long) BUSY_TIMEOUTS * requestTimeoutMillis;
     home.loop()
-        .execute(
-            () -> {
-              if (home.ring().table() == null) {
-                done.accept(new Result<>(null, new Failure.NotReady("the ring has not formed")));
-              } else {
-                new ConflictListing(home, query, timeoutMillis, done).start();
-              }
-            });
+        .execute(() -> {
+          if (home.ring().table() == null) {
+            done.accept(new Result<>(null, new Failure.NotReady("the ring has not formed")));
+          } else {
+            new ConflictListing(home, query, timeoutMillis, done).start();
+          }
+        });
   }
 
   /** The keys with siblings of which this node is the first reachable owner. */
@@ -137,11 +136,10 @@ public final class Inspector implements ConflictsView, HotKeysView, FlushesView,
     shards
         .get(shard)
         .loop()
-        .execute(
-            () -> {
-              hints.targets().forEach(to -> counts.merge(to, (long) hints.count(to), Long::sum));
-              countHints(shard + 1, counts, done);
-            });
+        .execute(() -> {
+          hints.targets().forEach(to -> counts.merge(to, (long) hints.count(to), Long::sum));
+          countHints(shard + 1, counts, done);
+        });
   }
 
   /** From now on this node gives reports. */
@@ -223,9 +221,8 @@ public final class Inspector implements ConflictsView, HotKeysView, FlushesView,
     // A node that stops its flushes first waits for the deletions in flight.
     long timeoutMillis = PATIENCE_MILLIS + (stops ? 2L * requestTimeoutMillis : 0);
     home.loop()
-        .execute(
-            () ->
-                Topic.fanOut(home, OfNode::read, done).ask(nodes, node -> question, timeoutMillis));
+        .execute(() ->
+            Topic.fanOut(home, OfNode::read, done).ask(nodes, node -> question, timeoutMillis));
   }
 
   @Override

@@ -46,9 +46,8 @@ final class KeyInspection {
             digests -> {
               digests
                   .answers()
-                  .forEach(
-                      (node, digest) ->
-                          copies.computeIfPresent(node, (same, copy) -> copy.withDigest(digest)));
+                  .forEach((node, digest) ->
+                      copies.computeIfPresent(node, (same, copy) -> copy.withDigest(digest)));
               done.accept(copies);
             })
         .ask(

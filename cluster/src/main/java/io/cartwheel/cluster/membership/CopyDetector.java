@@ -184,11 +184,10 @@ public final class CopyDetector {
     long clusterId = membership.gate().identity().id();
     long copyMillis = history.inSyncMillis();
     long newDirectory = machine.random.getAsLong();
-    machine.io.execute(
-        () -> {
-          restore.markAsCopy(clusterId, copyMillis, newDirectory);
-          machine.onCopy.accept(new OldCopyException(witness));
-        });
+    machine.io.execute(() -> {
+      restore.markAsCopy(clusterId, copyMillis, newDirectory);
+      machine.onCopy.accept(new OldCopyException(witness));
+    });
   }
 
   private void tick() {
@@ -213,11 +212,10 @@ public final class CopyDetector {
     hasNews = false;
     DiskCounter next = advances ? advance() : null;
     byte[] bytes = history.encode();
-    machine.io.execute(
-        () -> {
-          boolean isStored = machine.memory.tryPut(CounterHistory.MEMORY_NAME, bytes);
-          machine.loop.execute(() -> onWritten(isStored, next));
-        });
+    machine.io.execute(() -> {
+      boolean isStored = machine.memory.tryPut(CounterHistory.MEMORY_NAME, bytes);
+      machine.loop.execute(() -> onWritten(isStored, next));
+    });
   }
 
   private DiskCounter advance() {

@@ -298,11 +298,10 @@ public final class Liveness {
         && !view.gateways().contains(peer)
         && !deafPeers.isDeaf(peer)) {
       heardAgain.add(peer);
-      loop.execute(
-          () -> {
-            announce(reachability.onHeard(peer, clock.monotonicNanos()));
-            heardAgain.remove(peer);
-          });
+      loop.execute(() -> {
+        announce(reachability.onHeard(peer, clock.monotonicNanos()));
+        heardAgain.remove(peer);
+      });
     }
   }
 

@@ -122,10 +122,9 @@ final class PeerGate implements Network.Gate {
     return bootstrap.table() != null
         && bootstrap.seats().stream()
             .map(MemberState::member)
-            .anyMatch(
-                known ->
-                    known.name().equals(copy.name())
-                        && known.hasAddresses()
-                        && known.dataId() != copy.dataId());
+            .anyMatch(known ->
+                known.name().equals(copy.name())
+                    && known.hasAddresses()
+                    && known.dataId() != copy.dataId());
   }
 }

@@ -303,9 +303,8 @@ public final class TransactionFormats {
     }
     return new MergeRequest(
         in.readLong(),
-        in.readList(
-            share ->
-                new OwnedShare(count(share), share.readVarint(), hasOffsets ? count(share) : 0)));
+        in.readList(share ->
+            new OwnedShare(count(share), share.readVarint(), hasOffsets ? count(share) : 0)));
   }
 
   static void writeGrantedHead(ByteWriter out, Row head) {

@@ -45,14 +45,13 @@ record GatewayDuties(EventLoop control, RequestServices requests, SystemDatabase
 
   @Override
   public void catchUp(Consumer<Boolean> done) {
-    system.read(
-        result -> {
-          // As at a member, a minority's users are better than no service.
-          boolean hasAnswer =
-              result.failure() == null
-                  || (result.failure() instanceof Failure.NoQuorum few && few.answered() > 0);
-          control.execute(() -> done.accept(hasAnswer));
-        });
+    system.read(result -> {
+      // As at a member, a minority's users are better than no service.
+      boolean hasAnswer =
+          result.failure() == null
+              || (result.failure() instanceof Failure.NoQuorum few && few.answered() > 0);
+      control.execute(() -> done.accept(hasAnswer));
+    });
   }
 
   @Override

@@ -80,28 +80,26 @@ final class GatewayHolds {
    */
   BooleanSupplier hold(int millis) {
     Request request = new Request(clock.tick(), millis);
-    loop.execute(
-        () -> {
-          current = request;
-          leases.suspendGrants(true);
-          ask(request);
-        });
+    loop.execute(() -> {
+      current = request;
+      leases.suspendGrants(true);
+      ask(request);
+    });
     return () -> request.isMet;
   }
 
   /** This method is thread-safe. */
   void release() {
-    loop.execute(
-        () -> {
-          Request ended = current;
-          current = null;
-          leases.suspendGrants(false);
-          if (ended != null && ring.isActive(Feature.GATEWAYS)) {
-            leases
-                .holders()
-                .forEach(gateway -> send(gateway.name(), new Control.HoldWrites(ended.id, 0)));
-          }
-        });
+    loop.execute(() -> {
+      Request ended = current;
+      current = null;
+      leases.suspendGrants(false);
+      if (ended != null && ring.isActive(Feature.GATEWAYS)) {
+        leases
+            .holders()
+            .forEach(gateway -> send(gateway.name(), new Control.HoldWrites(ended.id, 0)));
+      }
+    });
   }
 
   private void ask(Request request) {

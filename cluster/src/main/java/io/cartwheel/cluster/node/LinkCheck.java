@@ -44,25 +44,23 @@ record LinkCheck(
           .add(members.contains(node) ? node.value() : "gateway " + node);
     }
     List<String> obstacles = new ArrayList<>();
-    byMissing.forEach(
-        (missing, nodes) -> {
-          if (!missing.isEmpty() && takesQuorum(stopped, missing)) {
-            obstacles.add(
-                "%s would lose a quorum, having no link to %s"
-                    .formatted(listed(nodes), listed(missing)));
-          }
-        });
+    byMissing.forEach((missing, nodes) -> {
+      if (!missing.isEmpty() && takesQuorum(stopped, missing)) {
+        obstacles.add(
+            "%s would lose a quorum, having no link to %s"
+                .formatted(listed(nodes), listed(missing)));
+      }
+    });
     return obstacles;
   }
 
   private Set<NodeName> missingAt(NodeName node) {
     Set<NodeName> missing = new TreeSet<>();
-    reports.forEach(
-        (member, reached) -> {
-          if (!member.equals(node) && !reached.contains(node)) {
-            missing.add(member);
-          }
-        });
+    reports.forEach((member, reached) -> {
+      if (!member.equals(node) && !reached.contains(node)) {
+        missing.add(member);
+      }
+    });
     return missing;
   }
 

@@ -116,17 +116,16 @@ public final class Node {
     }
     ports
         .control()
-        .execute(
-            () -> {
-              admin.drain.start(needsWarmUp);
-              control
-                  .membership
-                  .events()
-                  .start(opened, new MembershipChanges(), services.maintenance.handoff);
-              disk.start();
-              services.timeHold.start();
-              events.start();
-            });
+        .execute(() -> {
+          admin.drain.start(needsWarmUp);
+          control
+              .membership
+              .events()
+              .start(opened, new MembershipChanges(), services.maintenance.handoff);
+          disk.start();
+          services.timeHold.start();
+          events.start();
+        });
     shards.start();
     data.replica.start();
     data.scrub.start();
@@ -136,14 +135,13 @@ public final class Node {
   public void whenReady(Runnable action) {
     ports
         .control()
-        .execute(
-            () -> {
-              if (control.membership.view().table() != null) {
-                action.run();
-              } else {
-                whenReady.add(action);
-              }
-            });
+        .execute(() -> {
+          if (control.membership.view().table() != null) {
+            action.run();
+          } else {
+            whenReady.add(action);
+          }
+        });
   }
 
   /** Runs {@code action} on an I/O thread once no salvaged rows are missing; from any thread. */
@@ -223,12 +221,10 @@ public final class Node {
     data.replica.summaries().prepareToSave();
     ports
         .control()
-        .execute(
-            () -> {
-              int farewellMillis =
-                  control.membership.liveness().sayStopping() ? FAREWELL_MILLIS : 0;
-              ports.control().schedule(farewellMillis, () -> endRequests(stopped));
-            });
+        .execute(() -> {
+          int farewellMillis = control.membership.liveness().sayStopping() ? FAREWELL_MILLIS : 0;
+          ports.control().schedule(farewellMillis, () -> endRequests(stopped));
+        });
   }
 
   private void endRequests(Runnable stopped) {

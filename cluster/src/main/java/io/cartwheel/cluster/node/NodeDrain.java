@@ -197,14 +197,13 @@ final class NodeDrain implements DrainAdmin {
   /** As after a restart, the first writes read what the other coordinators have executed. */
   private void returnAt(int shard, AtomicInteger left) {
     EventLoop loop = ports.loops().get(shard);
-    loop.execute(
-        () -> {
-          parts.sync.ofShard(shard).onReturned();
-          if (left.decrementAndGet() == 0) {
-            parts.membership.heartbeats().holdWrites(false);
-            ports.control().execute(() -> onReached(false));
-          }
-        });
+    loop.execute(() -> {
+      parts.sync.ofShard(shard).onReturned();
+      if (left.decrementAndGet() == 0) {
+        parts.membership.heartbeats().holdWrites(false);
+        ports.control().execute(() -> onReached(false));
+      }
+    });
   }
 
   /** A peer that does not answer for so long has this node for down, and sends it nothing. */

@@ -171,14 +171,13 @@ final class NodeRing implements RingView {
   @Override
   public List<Peer> members() {
     return membership.view().members().stream()
-        .map(
-            member ->
-                new Peer(
-                    member,
-                    ring.health().isReachable(member.name()),
-                    ring.health().isDiskLow(member.name()),
-                    membership.heartbeats().clocks().aheadMillis(member.name()),
-                    membership.heartbeats().loadOf(member.name())))
+        .map(member ->
+            new Peer(
+                member,
+                ring.health().isReachable(member.name()),
+                ring.health().isDiskLow(member.name()),
+                membership.heartbeats().clocks().aheadMillis(member.name()),
+                membership.heartbeats().loadOf(member.name())))
         .toList();
   }
 

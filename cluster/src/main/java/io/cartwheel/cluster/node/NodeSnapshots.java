@@ -259,16 +259,15 @@ final class NodeSnapshots implements SnapshotAdmin {
   private void on(String id, Callback<?> done, Consumer<Session> step) {
     shard
         .loop()
-        .execute(
-            () -> {
-              Session session = current;
-              if (session == null || !session.id.equals(id)) {
-                done.onFailed("the backup's hold or snapshot has expired");
-              } else {
-                session.heardNanos = shard.clock().monotonicNanos();
-                step.accept(session);
-              }
-            });
+        .execute(() -> {
+          Session session = current;
+          if (session == null || !session.id.equals(id)) {
+            done.onFailed("the backup's hold or snapshot has expired");
+          } else {
+            session.heardNanos = shard.clock().monotonicNanos();
+            step.accept(session);
+          }
+        });
   }
 
   private void endHold(Session session) {

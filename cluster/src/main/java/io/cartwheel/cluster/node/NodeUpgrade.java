@@ -181,10 +181,9 @@ final class NodeUpgrade implements UpgradeAdmin {
     MembershipView view = membership.view();
     return view.members().stream()
         .map(Member::name)
-        .map(
-            name ->
-                new MemberStatus(
-                    name, name.equals(self) || view.reachable().contains(name), versions.of(name)))
+        .map(name ->
+            new MemberStatus(
+                name, name.equals(self) || view.reachable().contains(name), versions.of(name)))
         .toList();
   }
 

@@ -138,13 +138,12 @@ final class RefillWatch {
   }
 
   private void finish(LostRows rows) {
-    data.disk.execute(
-        () -> {
-          // The mark comes first: without both, a start would refill every partition.
-          control.store.onFilled();
-          boolean isStored = LostRows.tryClear(control.store);
-          control.ports.control().execute(() -> onFinished(rows, isStored));
-        });
+    data.disk.execute(() -> {
+      // The mark comes first: without both, a start would refill every partition.
+      control.store.onFilled();
+      boolean isStored = LostRows.tryClear(control.store);
+      control.ports.control().execute(() -> onFinished(rows, isStored));
+    });
   }
 
   private void onFinished(LostRows rows, boolean isStored) {
@@ -159,10 +158,9 @@ final class RefillWatch {
   }
 
   private void giveUp(LostRows rows, String obstacle) {
-    data.disk.execute(
-        () -> {
-          rows.withoutGoodCopy().tryWrite(control.store);
-          onBroken.accept(new StartRefusedException(SalvageCheck.withoutGoodCopy(rows, obstacle)));
-        });
+    data.disk.execute(() -> {
+      rows.withoutGoodCopy().tryWrite(control.store);
+      onBroken.accept(new StartRefusedException(SalvageCheck.withoutGoodCopy(rows, obstacle)));
+    });
   }
 }

@@ -78,21 +78,20 @@ record ShardAssembly(
       Update.Decoder decoder, NodeBudgets budgets, NodeBus notices, SplittableRandom random) {
     CoordinatorSettings coordination = coordination(budgets);
     long process = random.nextLong();
-    return each(
-        shard ->
-            new CoordinatorShard(
-                process,
-                new CoordinatorPorts(
-                    shard,
-                    replica.part(shard.index()),
-                    replica.elements(shard.index()),
-                    freshness,
-                    new DotAllocator(random.split(), process),
-                    random.split(),
-                    notices.events(shard.index())),
-                coordination,
-                decoder,
-                metrics));
+    return each(shard ->
+        new CoordinatorShard(
+            process,
+            new CoordinatorPorts(
+                shard,
+                replica.part(shard.index()),
+                replica.elements(shard.index()),
+                freshness,
+                new DotAllocator(random.split(), process),
+                random.split(),
+                notices.events(shard.index())),
+            coordination,
+            decoder,
+            metrics));
   }
 
   /**
@@ -104,15 +103,14 @@ record ShardAssembly(
       Executor workers,
       NodeMemory memory) {
     List<Transactions.Ports> ports =
-        each(
-            shard -> {
-              int i = shard.index();
-              ShardService reads =
-                  (from, message) ->
-                      replica.part(i).onMessage(from, message)
-                          || elementAnswers.get(i).onMessage(from, message);
-              return coordinators.get(i).transactionPorts(reads, replica.transactions(i));
-            });
+        each(shard -> {
+          int i = shard.index();
+          ShardService reads =
+              (from, message) ->
+                  replica.part(i).onMessage(from, message)
+                      || elementAnswers.get(i).onMessage(from, message);
+          return coordinators.get(i).transactionPorts(reads, replica.transactions(i));
+        });
     Transactions transactions =
         new Transactions(ports, settings.limits().transactionBytes(), workers, memory);
     ports.forEach(of -> of.shard().routeTransactionsTo(transactions));
@@ -132,10 +130,9 @@ record ShardAssembly(
 
   RestoreService restores(NodeBus notices) {
     return new RestoreService(
-        each(
-            shard ->
-                new RestoreShard(
-                    shard, replica.rows(shard.index()), freshness, notices.events(shard.index()))));
+        each(shard ->
+            new RestoreShard(
+                shard, replica.rows(shard.index()), freshness, notices.events(shard.index()))));
   }
 
   private CoordinatorSettings coordination(NodeBudgets budgets) {
@@ -179,9 +176,8 @@ record ShardAssembly(
   }
 
   List<HandoffShard> handoffs(HintBudget budget) {
-    return each(
-        shard ->
-            new HandoffShard(handoffPorts(shard, budget), settings.repair().hintsMaxAgeMillis()));
+    return each(shard ->
+        new HandoffShard(handoffPorts(shard, budget), settings.repair().hintsMaxAgeMillis()));
   }
 
   private HandoffPorts handoffPorts(Shard shard, HintBudget budget) {
@@ -191,39 +187,34 @@ record ShardAssembly(
   }
 
   List<VoteKeeper> voteKeepers() {
-    return each(
-        shard -> {
-          int i = shard.index();
-          Promises promises = new Promises(shard.ring(), replica.transactions(i), replica.part(i));
-          return new VoteKeeper(
-              shard, freshness.ofShard(i), promises, metrics.counter(NodeMetrics.WITHOUT_VOTE));
-        });
+    return each(shard -> {
+      int i = shard.index();
+      Promises promises = new Promises(shard.ring(), replica.transactions(i), replica.part(i));
+      return new VoteKeeper(
+          shard, freshness.ofShard(i), promises, metrics.counter(NodeMetrics.WITHOUT_VOTE));
+    });
   }
 
   List<OwnershipShard> successions(HintBudget budget, List<VoteKeeper> votes) {
-    return each(
-        shard ->
-            new OwnershipShard(
-                handoffPorts(shard, budget),
-                replica.ranges(shard.index()),
-                votes.get(shard.index())));
+    return each(shard ->
+        new OwnershipShard(
+            handoffPorts(shard, budget), replica.ranges(shard.index()), votes.get(shard.index())));
   }
 
   List<KeyspaceWork> keyspaceWork(
       List<CoordinatorShard> coordinators,
       List<OwnershipShard> successions,
       Transactions transactions) {
-    return each(
-        shard ->
-            new KeyspaceWork(
-                shard,
-                settings.partitions(),
-                new KeyspaceWork.Parts(
-                    coordinators.get(shard.index()),
-                    replica,
-                    successions.get(shard.index()),
-                    freshness.ofShard(shard.index()),
-                    transactions::hasOverdueRecords)));
+    return each(shard ->
+        new KeyspaceWork(
+            shard,
+            settings.partitions(),
+            new KeyspaceWork.Parts(
+                coordinators.get(shard.index()),
+                replica,
+                successions.get(shard.index()),
+                freshness.ofShard(shard.index()),
+                transactions::hasOverdueRecords)));
   }
 
   private DeadRows deadRows() {
@@ -234,21 +225,20 @@ record ShardAssembly(
   }
 
   List<ExpiryShard> expiries(NodeBus notices, List<CoordinatorShard> coordinators) {
-    return each(
-        shard -> {
-          CoordinatorShard coordinator = coordinators.get(shard.index());
-          ExpiryPorts ports =
-              new ExpiryPorts(
-                  shard,
-                  replica.rows(shard.index()),
-                  replica.expiries(shard.index()),
-                  replica.versions(shard.index()),
-                  notices::onExpired,
-                  () -> notices.isAnnouncingBusy(shard.index()),
-                  key -> coordinator.settleAt(key, 0),
-                  coordinator::isSettlingBusy);
-          return new ExpiryShard(deadRows(), ports, new ReapMetrics(metrics));
-        });
+    return each(shard -> {
+      CoordinatorShard coordinator = coordinators.get(shard.index());
+      ExpiryPorts ports =
+          new ExpiryPorts(
+              shard,
+              replica.rows(shard.index()),
+              replica.expiries(shard.index()),
+              replica.versions(shard.index()),
+              notices::onExpired,
+              () -> notices.isAnnouncingBusy(shard.index()),
+              key -> coordinator.settleAt(key, 0),
+              coordinator::isSettlingBusy);
+      return new ExpiryShard(deadRows(), ports, new ReapMetrics(metrics));
+    });
   }
 
   Evictor evictor(
@@ -257,19 +247,18 @@ record ShardAssembly(
       List<ExpiryShard> expiries,
       Disk disk) {
     List<EvictionPorts> ports =
-        each(
-            shard -> {
-              int i = shard.index();
-              return new EvictionPorts(
-                  shard,
-                  replica.rows(i),
-                  replica.survey(i),
-                  new VersionReader(replica.rows(i), disk, shard.loop()),
-                  replica.elements(i),
-                  new CollectionSizes(replica.rows(i), disk, shard.loop()),
-                  coordinators.get(i).evictions()::evict,
-                  reapers.get(i)::onDeadInCache);
-            });
+        each(shard -> {
+          int i = shard.index();
+          return new EvictionPorts(
+              shard,
+              replica.rows(i),
+              replica.survey(i),
+              new VersionReader(replica.rows(i), disk, shard.loop()),
+              replica.elements(i),
+              new CollectionSizes(replica.rows(i), disk, shard.loop()),
+              coordinators.get(i).evictions()::evict,
+              reapers.get(i)::onDeadInCache);
+        });
     long policyBytes = settings.limits().rowCacheBytes() / 16;
     Evictor evictor = new Evictor(ports, settings.partitions(), disk, policyBytes, metrics);
     for (Shard shard : shards) {
@@ -281,23 +270,22 @@ record ShardAssembly(
 
   List<ReapShard> reapers(IntPredicate isAnyHandingOn, NodeBus notices) {
     ReapMetrics reapMetrics = new ReapMetrics(metrics);
-    return each(
-        shard -> {
-          int i = shard.index();
-          ReapPorts ports =
-              new ReapPorts(
-                  shard,
-                  replica.rows(i),
-                  replica.walk(i),
-                  replica.survey(i).walker(),
-                  replica.elements(i),
-                  isAnyHandingOn,
-                  () -> notices.isAnnouncingBusy(i));
-          ReapShard reaper = new ReapShard(deadRows(), ports, settings.partitions(), reapMetrics);
-          replica.summaries().enlist(i, reaper.schedule());
-          replica.summaries().enlist(i, reaper.cacheTombstones());
-          return reaper;
-        });
+    return each(shard -> {
+      int i = shard.index();
+      ReapPorts ports =
+          new ReapPorts(
+              shard,
+              replica.rows(i),
+              replica.walk(i),
+              replica.survey(i).walker(),
+              replica.elements(i),
+              isAnyHandingOn,
+              () -> notices.isAnnouncingBusy(i));
+      ReapShard reaper = new ReapShard(deadRows(), ports, settings.partitions(), reapMetrics);
+      replica.summaries().enlist(i, reaper.schedule());
+      replica.summaries().enlist(i, reaper.cacheTombstones());
+      return reaper;
+    });
   }
 
   List<ShardPorts> sitePorts(
@@ -309,20 +297,19 @@ record ShardAssembly(
       NodeMemory memory) {
     ByteBudget budget = memory.newBudget(MemoryUse.SENT, NodeBudgets.ofSites(settings.limits()));
     FairQueue fairQueue = new FairQueue(budget);
-    return each(
-        shard ->
-            new ShardPorts(
-                shard,
-                replica,
-                freshness,
-                exchanges.get(shard.index()).newCatchUp(),
-                new RemoteWrites(coordinators.get(shard.index()), hold),
-                streams.get(shard.index()),
-                isAnyHandingOn,
-                budget,
-                fairQueue,
-                settings.repair().maxRowAgeMillis(),
-                settings.repair().siteRepairIntervalMillis()));
+    return each(shard ->
+        new ShardPorts(
+            shard,
+            replica,
+            freshness,
+            exchanges.get(shard.index()).newCatchUp(),
+            new RemoteWrites(coordinators.get(shard.index()), hold),
+            streams.get(shard.index()),
+            isAnyHandingOn,
+            budget,
+            fairQueue,
+            settings.repair().maxRowAgeMillis(),
+            settings.repair().siteRepairIntervalMillis()));
   }
 
   List<StreamShard> streams(StreamMeter meter, RateLimit limit) {
@@ -334,30 +321,21 @@ record ShardAssembly(
             (int) Math.min(settings.repair().pageBytes(), affordable),
             2 * settings.timeouts().request(),
             settings.repair().maxRowAgeMillis());
-    return each(
-        shard -> {
-          int i = shard.index();
-          return new StreamShard(
-              new StreamPorts(
-                  shard,
-                  replica.rows(i),
-                  replica.ranges(i),
-                  replica.hints(i),
-                  meter,
-                  limit,
-                  streaming),
-              freshness.ofShard(i).copies());
-        });
+    return each(shard -> {
+      int i = shard.index();
+      return new StreamShard(
+          new StreamPorts(
+              shard, replica.rows(i), replica.ranges(i), replica.hints(i), meter, limit, streaming),
+          freshness.ofShard(i).copies());
+    });
   }
 
   List<CursorSaver> cursorSavers(Disk disk, NodeStore store) {
     StoredCursors stored = new StoredCursors(store, store.salvages());
-    return each(
-        shard -> {
-          int i = shard.index();
-          return new CursorSaver(
-              shard, freshness.ofShard(i).copies(), replica.rows(i), disk, stored);
-        });
+    return each(shard -> {
+      int i = shard.index();
+      return new CursorSaver(shard, freshness.ofShard(i).copies(), replica.rows(i), disk, stored);
+    });
   }
 
   List<RepairShard> exchanges(List<StreamShard> streams, SplittableRandom random) {
@@ -367,12 +345,11 @@ record ShardAssembly(
             settings.repair().antiEntropyIntervalMillis(),
             2 * settings.timeouts().request(),
             settings.repair().maxRowAgeMillis());
-    return each(
-        shard ->
-            new RepairShard(
-                new RepairPorts(
-                    shard, replica, freshness, streams.get(shard.index()).queue(), random.split()),
-                repairing,
-                repairMetrics));
+    return each(shard ->
+        new RepairShard(
+            new RepairPorts(
+                shard, replica, freshness, streams.get(shard.index()).queue(), random.split()),
+            repairing,
+            repairMetrics));
   }
 }

@@ -42,12 +42,11 @@ final class WaitTimer {
       long nowNanos) {
     sinceNanos.keySet().retainAll(awaited.keySet());
     SortedMap<String, String> overdue = new TreeMap<>();
-    awaited.forEach(
-        (name, reason) -> {
-          if (nowNanos - sinceNanos.computeIfAbsent(name, any -> nowNanos) >= limitNanos) {
-            overdue.put(name, reason);
-          }
-        });
+    awaited.forEach((name, reason) -> {
+      if (nowNanos - sinceNanos.computeIfAbsent(name, any -> nowNanos) >= limitNanos) {
+        overdue.put(name, reason);
+      }
+    });
     return overdue;
   }
 }

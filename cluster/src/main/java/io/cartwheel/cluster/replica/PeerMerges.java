@@ -90,11 +90,10 @@ final class PeerMerges {
   private boolean lacksRoomFor(Merge asked) {
     return !hints.hasCapacity()
         && asked.rows().stream()
-            .anyMatch(
-                one ->
-                    one.patch() != null
-                        || RowNews.hasValueBeside(one.row(), Row.EMPTY)
-                        || !hints.table().isHeld(one.entry()));
+            .anyMatch(one ->
+                one.patch() != null
+                    || RowNews.hasValueBeside(one.row(), Row.EMPTY)
+                    || !hints.table().isHeld(one.entry()));
   }
 
   private boolean hasForeignRow(Merge asked) {

@@ -229,12 +229,11 @@ public final class ReplicaService {
     caches.register(CacheMemory.Kind.VERSIONS, rows.versionStats());
     caches.register(CacheMemory.Kind.INDEXES, elements.cacheStats());
     rows.records()
-        .limitTo(
-            () -> {
-              long bytes = caches.shardLimitBytes() - elements.cacheStats().sizeBytes();
-              long largeBytes = largeRows.sizeBytes() / shards.size();
-              return largeBytes == 0 ? bytes : Math.min(bytes, limits.wholeRowBytes()) - largeBytes;
-            });
+        .limitTo(() -> {
+          long bytes = caches.shardLimitBytes() - elements.cacheStats().sizeBytes();
+          long largeBytes = largeRows.sizeBytes() / shards.size();
+          return largeBytes == 0 ? bytes : Math.min(bytes, limits.wholeRowBytes()) - largeBytes;
+        });
     caches.addShard(
         loop,
         () -> {
@@ -313,14 +312,13 @@ public final class ReplicaService {
     AtomicLong sum = new AtomicLong();
     AtomicInteger left = new AtomicInteger(shards.size());
     for (ShardRows shard : shards) {
-      shard.loop.execute(
-          () -> {
-            shard.counts.recountIfAhead(shard.survey);
-            sum.addAndGet(Math.max(0, shard.counts.live(nowMillis)));
-            if (left.decrementAndGet() == 0) {
-              loop.execute(() -> done.accept(sum.get()));
-            }
-          });
+      shard.loop.execute(() -> {
+        shard.counts.recountIfAhead(shard.survey);
+        sum.addAndGet(Math.max(0, shard.counts.live(nowMillis)));
+        if (left.decrementAndGet() == 0) {
+          loop.execute(() -> done.accept(sum.get()));
+        }
+      });
     }
   }
 

@@ -360,11 +360,10 @@ public final class ReplicaShard implements ShardService, LocalRows {
       return;
     }
     syncs++;
-    rows.whenNodeOnDisk(
-        () -> {
-          syncs--;
-          shard.send(from, new MergeMessages.Synced(asked.id()));
-        });
+    rows.whenNodeOnDisk(() -> {
+      syncs--;
+      shard.send(from, new MergeMessages.Synced(asked.id()));
+    });
   }
 
   /** A write has passed this node over. */

@@ -66,14 +66,13 @@ public final class RowRanges {
    */
   public void compare(
       CompareRows asked, Predicate<EntryId> counts, long nowMillis, Consumer<RowComparison> then) {
-    walks.addForPeer(
-        () ->
-            disk.walk(
-                asked.from(),
-                asked.to(),
-                range -> RowComparison.of(range, asked, counts, nowMillis),
-                loop,
-                onceCommitted(then)));
+    walks.addForPeer(() ->
+        disk.walk(
+            asked.from(),
+            asked.to(),
+            range -> RowComparison.of(range, asked, counts, nowMillis),
+            loop,
+            onceCommitted(then)));
   }
 
   /**
@@ -83,14 +82,13 @@ public final class RowRanges {
    */
   public void page(
       FetchPage asked, int maxBytes, Predicate<EntryId> counts, Consumer<StreamPage> then) {
-    walks.addForPeer(
-        () ->
-            disk.walk(
-                asked.from(),
-                asked.to(),
-                range -> StreamPage.read(range, asked, maxBytes, counts),
-                loop,
-                onceCommitted(then)));
+    walks.addForPeer(() ->
+        disk.walk(
+            asked.from(),
+            asked.to(),
+            range -> StreamPage.read(range, asked, maxBytes, counts),
+            loop,
+            onceCommitted(then)));
   }
 
   /**
@@ -134,11 +132,10 @@ public final class RowRanges {
           watched.onListed(listing);
           then.accept(watched);
         };
-    walks.addOwn(
-        () -> {
-          watched.watch();
-          disk.walk(from, to, lister, loop, onListed);
-        });
+    walks.addOwn(() -> {
+      watched.watch();
+      disk.walk(from, to, lister, loop, onListed);
+    });
   }
 
   /** A peer must not rely on what a crash could still undo. */

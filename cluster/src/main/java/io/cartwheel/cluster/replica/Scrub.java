@@ -115,11 +115,10 @@ public final class Scrub {
   /** Begins a new round, which does not wait between its steps. */
   public void hurry() {
     home.loop()
-        .execute(
-            () -> {
-              isRequested = true;
-              lookIn(0);
-            });
+        .execute(() -> {
+          isRequested = true;
+          lookIn(0);
+        });
   }
 
   public long ageMillis() {
@@ -204,15 +203,14 @@ public final class Scrub {
     IntConsumer done = found -> home.loop().execute(() -> onStepEnded(found));
     shard
         .loop()
-        .execute(
-            () -> {
-              ScrubStep reader = new ScrubStep(shard, storage.engine, storage.disk, rows);
-              if (step < settings.partitions) {
-                reader.readPartition(step, settings.partitions, done);
-              } else {
-                reader.readOtherTables(() -> done.accept(0));
-              }
-            });
+        .execute(() -> {
+          ScrubStep reader = new ScrubStep(shard, storage.engine, storage.disk, rows);
+          if (step < settings.partitions) {
+            reader.readPartition(step, settings.partitions, done);
+          } else {
+            reader.readOtherTables(() -> done.accept(0));
+          }
+        });
   }
 
   private void onStepEnded(int found) {

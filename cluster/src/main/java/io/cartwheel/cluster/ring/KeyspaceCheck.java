@@ -63,9 +63,8 @@ public final class KeyspaceCheck {
     Set<String> kept = wanted.all().stream().map(Keyspace::path).collect(Collectors.toSet());
     return present.regions(wanted).stream()
         .map(Keyspace.Joint::from)
-        .anyMatch(
-            keys ->
-                wanted.enclosing(keys).isCache() && !kept.contains(present.enclosing(keys).path()));
+        .anyMatch(keys ->
+            wanted.enclosing(keys).isCache() && !kept.contains(present.enclosing(keys).path()));
   }
 
   /** Checks that a keyspace's settings can keep the promise of its consistency level. */

@@ -95,13 +95,12 @@ public final class Keyspaces {
   private static long hash(List<Keyspace> keyspaces, Function<Keyspace, String> more) {
     String text =
         keyspaces.stream()
-            .map(
-                k ->
-                    k.path()
-                        + List.of(k.n(), k.r(), k.w())
-                        + k.conflicts()
-                        + k.options().suffix()
-                        + more.apply(k))
+            .map(k ->
+                k.path()
+                    + List.of(k.n(), k.r(), k.w())
+                    + k.conflicts()
+                    + k.options().suffix()
+                    + more.apply(k))
             .sorted()
             .collect(Collectors.joining("\n"));
     return Position.of(text.getBytes(StandardCharsets.UTF_8));

@@ -215,22 +215,20 @@ public final class Calls {
   /** A peer cannot be reached any more. */
   public void onDisconnected(NodeName peer) {
     TreeMap<Long, Answer> lost = new TreeMap<>();
-    lasting.forEach(
-        (number, call) -> {
-          if (call.to.equals(peer)) {
-            lost.put(number, call.answer);
-          }
-        });
+    lasting.forEach((number, call) -> {
+      if (call.to.equals(peer)) {
+        lost.put(number, call.answer);
+      }
+    });
     for (int place = 0; place < RECENT; place++) {
       if (numbers[place] != NONE && peers[place].equals(peer)) {
         lost.put(numbers[place], answers[place]);
       }
     }
-    lost.forEach(
-        (number, answer) -> {
-          if (numbers[placeOf(number)] == number || lasting.containsKey(number)) {
-            answer.onDisconnected(number << Message.SHARD_BITS | shard, peer);
-          }
-        });
+    lost.forEach((number, answer) -> {
+      if (numbers[placeOf(number)] == number || lasting.containsKey(number)) {
+        answer.onDisconnected(number << Message.SHARD_BITS | shard, peer);
+      }
+    });
   }
 }

@@ -153,12 +153,11 @@ public final class KeyLocks {
   public synchronized BitSet partitionsLockedFor(long nanos, int partitions) {
     BitSet found = new BitSet();
     long now = clock.monotonicNanos();
-    locks.forEach(
-        (key, lock) -> {
-          if (lock.isRestored || now - lock.sinceNanos >= nanos) {
-            found.set(key.partition(partitions));
-          }
-        });
+    locks.forEach((key, lock) -> {
+      if (lock.isRestored || now - lock.sinceNanos >= nanos) {
+        found.set(key.partition(partitions));
+      }
+    });
     return found;
   }
 

@@ -76,9 +76,8 @@ final class CacheAgreement {
     List<Keyspace> caches = keyspaces.all().stream().filter(Keyspace::isCache).toList();
     return keyspaces.all().stream()
         .filter(keyspace -> caches.stream().anyMatch(cache -> isWithin(keyspace, cache)))
-        .map(
-            keyspace ->
-                (keyspace.isCache() ? "" : DURABLE) + keyspace.database() + "/" + keyspace.prefix())
+        .map(keyspace ->
+            (keyspace.isCache() ? "" : DURABLE) + keyspace.database() + "/" + keyspace.prefix())
         .sorted()
         .toList();
   }

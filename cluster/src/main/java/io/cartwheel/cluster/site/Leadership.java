@@ -176,9 +176,8 @@ final class Leadership {
   /** A successor waits for the leader to step down, or each would ship what the other receives. */
   private boolean hasOtherLeader(int partition) {
     return view.reports().leaders(view.directory().ownId(), partition).stream()
-        .anyMatch(
-            node ->
-                !node.equals(shard.self()) && handicapOf(node, partition) != Handicap.UNAVAILABLE);
+        .anyMatch(node ->
+            !node.equals(shard.self()) && handicapOf(node, partition) != Handicap.UNAVAILABLE);
   }
 
   /** A node that has just started or woken up gives the other owners time to report. */

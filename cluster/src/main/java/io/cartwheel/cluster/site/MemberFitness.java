@@ -57,14 +57,13 @@ final class MemberFitness {
       shortSinceNanos = clock.monotonicNanos();
     }
     routes = Handicap.NONE;
-    latest.forEach(
-        (member, heard) -> {
-          Handicap found = compare(own, heard.fitness);
-          if (found.compareTo(routes) > 0) {
-            routes = found;
-            betterMember = member;
-          }
-        });
+    latest.forEach((member, heard) -> {
+      Handicap found = compare(own, heard.fitness);
+      if (found.compareTo(routes) > 0) {
+        routes = found;
+        betterMember = member;
+      }
+    });
   }
 
   private static Handicap compare(Fitness own, Fitness theirs) {

@@ -111,13 +111,12 @@ final class RollbackCheck {
     if (!isReading
         && requiredTime > Math.max(ownReceivedTime(), view.outdated().requiredBy(siteId))) {
       isReading = true;
-      system.read(
-          result -> {
-            isReading = false;
-            if (result.failure() == null) {
-              view.outdated().onRequired(siteId, requiredTime);
-            }
-          });
+      system.read(result -> {
+        isReading = false;
+        if (result.failure() == null) {
+          view.outdated().onRequired(siteId, requiredTime);
+        }
+      });
     }
   }
 

@@ -64,11 +64,10 @@ record SiteDirectory(
     }
     List<Site> others =
         all.stream()
-            .filter(
-                site ->
-                    site.id() != ownId
-                        && site.state() != Site.State.REMOVED
-                        && own.state() != Site.State.REMOVED)
+            .filter(site ->
+                site.id() != ownId
+                    && site.state() != Site.State.REMOVED
+                    && own.state() != Site.State.REMOVED)
             .toList();
     List<Home> homes =
         winners(contents, Home.PREFIX, Home::decode, Comparator.comparingLong(Home::time))

@@ -58,24 +58,22 @@ final class SiteJoin {
 
     default Step then(Step next) {
       return done ->
-          run(
-              refusal -> {
-                if (refusal == null) {
-                  next.run(done);
-                } else {
-                  done.accept(refusal);
-                }
-              });
+          run(refusal -> {
+            if (refusal == null) {
+              next.run(done);
+            } else {
+              done.accept(refusal);
+            }
+          });
     }
   }
 
   void join(List<String> seeds, boolean allowsSiblings, Consumer<@Nullable String> done) {
     Step validate =
-        write(
-            edit -> {
-              edit.requireNewest(allowsSiblings);
-              return List.of();
-            });
+        write(edit -> {
+          edit.requireNewest(allowsSiblings);
+          return List.of();
+        });
     Step fence = write(edit -> List.of(entryWith(List.of())));
     Step open = write(edit -> opening(edit, seeds));
     Step whole =
@@ -99,11 +97,10 @@ final class SiteJoin {
       done.accept("a RING SITE JOIN is under way; try again");
       return;
     }
-    command.run(
-        refusal -> {
-          isBusy.set(false);
-          done.accept(refusal);
-        });
+    command.run(refusal -> {
+      isBusy.set(false);
+      done.accept(refusal);
+    });
   }
 
   private Step write(Function<DirectoryEdit, List<Change>> changes) {
@@ -147,25 +144,23 @@ final class SiteJoin {
   }
 
   private Step liftFence() {
-    return write(
-        edit -> {
-          require(edit.directory().givenSeeds().isEmpty(), "another JOIN has succeeded meanwhile");
-          return edit.contents().get(unfilledName()) == null
-              ? List.of(new Change.Evict(entryName()))
-              : List.of(new Change.Evict(entryName()), new Change.Evict(unfilledName()));
-        });
+    return write(edit -> {
+      require(edit.directory().givenSeeds().isEmpty(), "another JOIN has succeeded meanwhile");
+      return edit.contents().get(unfilledName()) == null
+          ? List.of(new Change.Evict(entryName()))
+          : List.of(new Change.Evict(entryName()), new Change.Evict(unfilledName()));
+    });
   }
 
   private Step orLiftFence(Step step) {
     return done ->
-        step.run(
-            refusal -> {
-              if (refusal == null) {
-                done.accept(null);
-              } else {
-                liftFence().run(lifted -> done.accept(refusal));
-              }
-            });
+        step.run(refusal -> {
+          if (refusal == null) {
+            done.accept(null);
+          } else {
+            liftFence().run(lifted -> done.accept(refusal));
+          }
+        });
   }
 
   private Step check(boolean needsFence) {

@@ -53,13 +53,12 @@ final class SiteOperations implements SiteAdmin {
         shard.ring().sharedVersion(),
         directory.others().stream().map(site -> link(directory.ownId(), site)).toList(),
         directory.homes().stream()
-            .map(
-                home ->
-                    new HomeStatus(
-                        home.database(),
-                        home.prefix(),
-                        directory.nameOf(home.siteId()),
-                        home.isMoving() ? directory.nameOf(home.nextSiteId()) : null))
+            .map(home ->
+                new HomeStatus(
+                    home.database(),
+                    home.prefix(),
+                    directory.nameOf(home.siteId()),
+                    home.isMoving() ? directory.nameOf(home.nextSiteId()) : null))
             .toList(),
         directory.others().stream().flatMap(this::differences).toList(),
         links.refusals());
@@ -104,10 +103,9 @@ final class SiteOperations implements SiteAdmin {
     addresses.addAll(
         SiteDirectory.seedsIn(writer.system().contents(), SiteDirectory.seedsEntry(site.id())));
     return links.refusals().stream()
-        .filter(
-            line ->
-                (" " + line).contains(" " + site.name() + "/")
-                    || addresses.stream().anyMatch(line::contains))
+        .filter(line ->
+            (" " + line).contains(" " + site.name() + "/")
+                || addresses.stream().anyMatch(line::contains))
         .findFirst()
         .orElse("no node answers at " + String.join(",", addresses));
   }
@@ -136,15 +134,14 @@ final class SiteOperations implements SiteAdmin {
         .combine(theirs, (here, there) -> List.of(word(here), word(there)))
         .rules()
         .stream()
-        .map(
-            rule ->
-                new Difference(
-                    site.name(),
-                    rule.database(),
-                    rule.prefix(),
-                    name,
-                    rule.value().get(0),
-                    rule.value().get(1)))
+        .map(rule ->
+            new Difference(
+                site.name(),
+                rule.database(),
+                rule.prefix(),
+                name,
+                rule.value().get(0),
+                rule.value().get(1)))
         .filter(one -> !one.here().equals(one.there()))
         .toList();
   }
@@ -168,11 +165,10 @@ final class SiteOperations implements SiteAdmin {
     return next == null
         ? 0
         : directory.all().stream()
-            .filter(
-                site ->
-                    (home == null || home.isFirst())
-                        ? site.state() != Site.State.REMOVED
-                        : site.id() == home.siteId())
+            .filter(site ->
+                (home == null || home.isFirst())
+                    ? site.state() != Site.State.REMOVED
+                    : site.id() == home.siteId())
             .filter(site -> site.id() != next.id())
             .mapToLong(site -> lagMillis(site.id(), next.id()))
             .max()
@@ -313,11 +309,10 @@ final class SiteOperations implements SiteAdmin {
   public void await(int sites, long timeoutMillis, IntConsumer done) {
     shard
         .loop()
-        .execute(
-            () ->
-                barriers.await(
-                    reached -> reached.size() >= sites,
-                    timeoutMillis,
-                    reached -> done.accept(reached.size())));
+        .execute(() ->
+            barriers.await(
+                reached -> reached.size() >= sites,
+                timeoutMillis,
+                reached -> done.accept(reached.size())));
   }
 }

@@ -94,10 +94,8 @@ record SiteProfile(
 
   private static <T> PrefixMap<T> readMap(ByteReader in, Function<String, T> parse) {
     List<PrefixMap.Rule<T>> rules =
-        in.readList(
-            one ->
-                new PrefixMap.Rule<>(
-                    one.readInt(), one.readString(), parse.apply(one.readString())));
+        in.readList(one ->
+            new PrefixMap.Rule<>(one.readInt(), one.readString(), parse.apply(one.readString())));
     return PrefixMap.of(rules.get(0).value(), rules);
   }
 

@@ -77,14 +77,12 @@ final class SiteReceiver {
     } else if (request instanceof ExchangeMessages.ForgetDead told) {
       long epoch = shard.ring().epochOf(told.partition());
       byOwner(told.rows())
-          .forEach(
-              (owner, rows) ->
-                  shard
-                      .calls()
-                      .tell(
-                          owner,
-                          id ->
-                              new ExchangeMessages.ForgetDead(id, told.partition(), epoch, rows)));
+          .forEach((owner, rows) ->
+              shard
+                  .calls()
+                  .tell(
+                      owner,
+                      id -> new ExchangeMessages.ForgetDead(id, told.partition(), epoch, rows)));
     } else {
       refuse(from, request);
     }
@@ -153,11 +151,10 @@ final class SiteReceiver {
         && shard.hybrid().nowMillis() - HybridClock.millisOf(ship.readTime())
             <= ports.maxRowAgeMillis()
         && ship.rows().stream()
-            .allMatch(
-                row ->
-                    row.row().isWhole()
-                        && row.entry().partition(ports.partitions()) == ship.partition()
-                        && seen.add(row.entry()));
+            .allMatch(row ->
+                row.row().isWhole()
+                    && row.entry().partition(ports.partitions()) == ship.partition()
+                    && seen.add(row.entry()));
   }
 
   private boolean isValid(ListVersions asked) {
@@ -201,25 +198,24 @@ final class SiteReceiver {
     asked.rows().forEach(row -> confirmed.add(row.entry()));
     SiteCalls calls = new SiteCalls(shard, () -> refuse(from, asked));
     byOwner(asked.rows())
-        .forEach(
-            (owner, rows) ->
-                calls.ask(
-                    owner,
-                    id -> new ExchangeMessages.ConfirmDead(id, asked.partition(), epoch, rows),
-                    0,
-                    ExchangeMessages.DeadConfirmed.class,
-                    answer -> {
-                      Set<EntryId> held = new HashSet<>(answer.entries());
-                      rows.stream()
-                          .map(KeyedRow::entry)
-                          .filter(entry -> !held.contains(entry))
-                          .forEach(confirmed::remove);
-                      if (calls.isIdle()) {
-                        shard.send(
-                            from,
-                            new ExchangeMessages.DeadConfirmed(asked.id(), List.copyOf(confirmed)));
-                      }
-                    }));
+        .forEach((owner, rows) ->
+            calls.ask(
+                owner,
+                id -> new ExchangeMessages.ConfirmDead(id, asked.partition(), epoch, rows),
+                0,
+                ExchangeMessages.DeadConfirmed.class,
+                answer -> {
+                  Set<EntryId> held = new HashSet<>(answer.entries());
+                  rows.stream()
+                      .map(KeyedRow::entry)
+                      .filter(entry -> !held.contains(entry))
+                      .forEach(confirmed::remove);
+                  if (calls.isIdle()) {
+                    shard.send(
+                        from,
+                        new ExchangeMessages.DeadConfirmed(asked.id(), List.copyOf(confirmed)));
+                  }
+                }));
   }
 
   private SortedMap<NodeName, List<KeyedRow>> byOwner(List<KeyedRow> rows) {

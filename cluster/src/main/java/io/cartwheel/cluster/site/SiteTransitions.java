@@ -94,21 +94,18 @@ final class SiteTransitions {
   private boolean isFilled(SiteDirectory directory) {
     return directory.isIn(Site.State.JOINING)
         && directory.others().stream()
-            .allMatch(
-                site ->
-                    site.state() == Site.State.JOINING
-                        || view.reports().watermark(site.id(), directory.ownId()) > 0);
+            .allMatch(site ->
+                site.state() == Site.State.JOINING
+                    || view.reports().watermark(site.id(), directory.ownId()) > 0);
   }
 
   /** If the sites have all removed each other at once, the oldest stays. */
   private static boolean mustStay(SiteDirectory directory, Site own) {
     return own.state() == Site.State.LEAVING
         && directory.others().stream()
-            .noneMatch(
-                site ->
-                    site.state() == Site.State.ACTIVE
-                        || (site.state() == Site.State.LEAVING
-                            && site.addedTime() < own.addedTime()));
+            .noneMatch(site ->
+                site.state() == Site.State.ACTIVE
+                    || (site.state() == Site.State.LEAVING && site.addedTime() < own.addedTime()));
   }
 
   /** The operator's seeds stay in the entry, unless they have one of their own. */

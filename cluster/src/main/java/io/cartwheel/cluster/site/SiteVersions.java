@@ -29,12 +29,11 @@ record SiteVersions(Map<String, Integer> byEntry) {
     Map<String, Integer> versions = new TreeMap<>();
     contents
         .under(PREFIX)
-        .forEach(
-            (name, entry) -> {
-              for (byte[] value : entry.values()) {
-                versions.merge(name, new ByteReader(value).readInt(), Math::max);
-              }
-            });
+        .forEach((name, entry) -> {
+          for (byte[] value : entry.values()) {
+            versions.merge(name, new ByteReader(value).readInt(), Math::max);
+          }
+        });
     return new SiteVersions(versions);
   }
 

@@ -187,12 +187,11 @@ public final class Sites implements ShardService {
     }
     List<Progress> progress =
         view.directory().others().stream()
-            .map(
-                site ->
-                    states.stream()
-                        .map(state -> state.progressTo(site.id()))
-                        .reduce(Progress::and)
-                        .orElseThrow())
+            .map(site ->
+                states.stream()
+                    .map(state -> state.progressTo(site.id()))
+                    .reduce(Progress::and)
+                    .orElseThrow())
             .toList();
     return new Report(
         0,
@@ -248,13 +247,12 @@ public final class Sites implements ShardService {
       for (ShardPorts ports : shards) {
         ports
             .writes()
-            .afterLocalRequests(
-                () -> {
-                  senders.get(ports.shard().index()).onBarrier();
-                  if (left.decrementAndGet() == 0) {
-                    ports.shard().send(from, new Done(flush.id()));
-                  }
-                });
+            .afterLocalRequests(() -> {
+              senders.get(ports.shard().index()).onBarrier();
+              if (left.decrementAndGet() == 0) {
+                ports.shard().send(from, new Done(flush.id()));
+              }
+            });
       }
     } else {
       return false;
@@ -324,18 +322,17 @@ public final class Sites implements ShardService {
     private void onConnection(NodeName peer, boolean isUp) {
       first
           .loop()
-          .execute(
-              () -> {
-                links.onConnection(peer, isUp);
-                if (isUp) {
-                  rollbacks.onConnected(peer);
-                } else {
-                  // Again, because this loop may have passed the node on a message of the old
-                  // connection.
-                  rollbacks.onDisconnected(peer);
-                  system.onReachability(peer, false);
-                }
-              });
+          .execute(() -> {
+            links.onConnection(peer, isUp);
+            if (isUp) {
+              rollbacks.onConnected(peer);
+            } else {
+              // Again, because this loop may have passed the node on a message of the old
+              // connection.
+              rollbacks.onDisconnected(peer);
+              system.onReachability(peer, false);
+            }
+          });
     }
 
     @Override

@@ -56,11 +56,10 @@ final class IncomingMoves {
   void forgetAbandoned() {
     moves
         .values()
-        .removeIf(
-            move ->
-                move.cursor.isAtEnd()
-                    ? shard.ring().epochOf(move.source.partition()) != move.source.epoch()
-                    : shard.nanos() - move.askedNanos > ABANDONED_NANOS);
+        .removeIf(move ->
+            move.cursor.isAtEnd()
+                ? shard.ring().epochOf(move.source.partition()) != move.source.epoch()
+                : shard.nanos() - move.askedNanos > ABANDONED_NANOS);
   }
 
   /** How much of a partition that this node is to get has yet to be fetched, from 0 to 1. */

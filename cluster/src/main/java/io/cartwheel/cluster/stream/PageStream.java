@@ -122,11 +122,10 @@ public final class PageStream {
 
   private void enter(Permits permits, Runnable step) {
     leaveStage();
-    permits.acquire(
-        () -> {
-          stage = permits;
-          step.run();
-        });
+    permits.acquire(() -> {
+      stage = permits;
+      step.run();
+    });
   }
 
   private void leaveStage() {

@@ -125,13 +125,12 @@ public final class SystemReplica implements SystemDatabase, ShardService {
   public void listen(Runnable listener) {
     shard
         .loop()
-        .execute(
-            () -> {
-              listeners.add(listener);
-              listener.run();
-              latestRead = Math.max(latestRead, FIRST_READ);
-              advance();
-            });
+        .execute(() -> {
+          listeners.add(listener);
+          listener.run();
+          latestRead = Math.max(latestRead, FIRST_READ);
+          advance();
+        });
   }
 
   @Override
@@ -141,14 +140,13 @@ public final class SystemReplica implements SystemDatabase, ShardService {
 
   @Override
   public void write(Function<Contents, List<Change>> edit, Consumer<Result<Contents>> done) {
-    afterRead(
-        failure -> {
-          if (failure == null) {
-            apply(edit.apply(contents), done);
-          } else {
-            answer(done, failure);
-          }
-        });
+    afterRead(failure -> {
+      if (failure == null) {
+        apply(edit.apply(contents), done);
+      } else {
+        answer(done, failure);
+      }
+    });
   }
 
   @Override
@@ -164,14 +162,13 @@ public final class SystemReplica implements SystemDatabase, ShardService {
   private void afterRead(Consumer<@Nullable Failure> then) {
     shard
         .loop()
-        .execute(
-            () -> {
-              long read = ++latestRead;
-              long startupNanos = STARTUP_TIMEOUTS * 1_000_000L * settings.requestTimeoutMillis;
-              boolean isStarting = !isLoaded && shard.nanos() - startedNanos < startupNanos;
-              reads.add(member -> hasAnswered(member, read), isStarting, then);
-              advance();
-            });
+        .execute(() -> {
+          long read = ++latestRead;
+          long startupNanos = STARTUP_TIMEOUTS * 1_000_000L * settings.requestTimeoutMillis;
+          boolean isStarting = !isLoaded && shard.nanos() - startedNanos < startupNanos;
+          reads.add(member -> hasAnswered(member, read), isStarting, then);
+          advance();
+        });
   }
 
   private void apply(List<Change> changes, Consumer<Result<Contents>> done) {

@@ -48,18 +48,16 @@ record Connector(
         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, settings.connectTimeoutMillis())
         .handler(frames)
         .connect(at)
-        .addListener(
-            (ChannelFuture dialled) ->
-                home.run(
-                    () -> {
-                      if (!dialled.isSuccess()) {
-                        shake.onClosed();
-                        return;
-                      }
-                      channels.add(dialled.channel());
-                      frames.settleWithin(
-                          settings.handshakeTimeoutMillis(), shake::awaitsVerdict, () -> {});
-                      shake.begin(call.link(), call.lane(), call.lanes());
-                    }));
+        .addListener((ChannelFuture dialled) ->
+            home.run(() -> {
+              if (!dialled.isSuccess()) {
+                shake.onClosed();
+                return;
+              }
+              channels.add(dialled.channel());
+              frames.settleWithin(
+                  settings.handshakeTimeoutMillis(), shake::awaitsVerdict, () -> {});
+              shake.begin(call.link(), call.lane(), call.lanes());
+            }));
   }
 }

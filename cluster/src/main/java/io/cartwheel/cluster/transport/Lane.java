@@ -242,34 +242,32 @@ final class Lane implements PeerChannel.Conversation {
    * its end, or after a while. Does not tell the owner. From any thread.
    */
   void drain() {
-    loop.execute(
-        () -> {
-          if (lost || !open) {
-            end();
-            return;
-          }
-          lost = true;
-          draining = true;
-          output.close();
-          if (channel.channel() instanceof DuplexChannel duplex) {
-            duplex.shutdownOutput();
-          }
-          loop.schedule(DRAIN_MILLIS, channel::close);
-        });
+    loop.execute(() -> {
+      if (lost || !open) {
+        end();
+        return;
+      }
+      lost = true;
+      draining = true;
+      output.close();
+      if (channel.channel() instanceof DuplexChannel duplex) {
+        duplex.shutdownOutput();
+      }
+      loop.schedule(DRAIN_MILLIS, channel::close);
+    });
   }
 
   /** Closes after writing what the socket takes now; from any thread. */
   void closeGracefully() {
-    loop.execute(
-        () -> {
-          output.pump();
-          lost = true;
-          output.close();
-          channel
-              .channel()
-              .writeAndFlush(Unpooled.EMPTY_BUFFER)
-              .addListener(ChannelFutureListener.CLOSE);
-        });
+    loop.execute(() -> {
+      output.pump();
+      lost = true;
+      output.close();
+      channel
+          .channel()
+          .writeAndFlush(Unpooled.EMPTY_BUFFER)
+          .addListener(ChannelFutureListener.CLOSE);
+    });
   }
 
   private void end() {

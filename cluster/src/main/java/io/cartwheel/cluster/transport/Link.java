@@ -123,10 +123,9 @@ final class Link implements Lane.Owner {
     List<Message> all =
         message instanceof Message.Batch batch ? batch.messages() : List.of(message);
     return all.stream()
-        .filter(
-            one ->
-                state == State.DRAINING
-                    && (one instanceof MergeMessages.Merge || one instanceof MergeAll))
+        .filter(one ->
+            state == State.DRAINING
+                && (one instanceof MergeMessages.Merge || one instanceof MergeAll))
         .toList();
   }
 

@@ -191,11 +191,10 @@ final class NettyTransport implements Network.Links {
     List<Link> unproven =
         new SecurityChange(table, addresses, connector, gateways).unproven(handshake);
     Completion ended = new Completion();
-    control.execute(
-        () -> {
-          unproven.forEach(link -> table.end(link, "it has not proved the cluster's secret"));
-          ended.complete();
-        });
+    control.execute(() -> {
+      unproven.forEach(link -> table.end(link, "it has not proved the cluster's secret"));
+      ended.complete();
+    });
     ended.await(CLOSE_TIMEOUT_MILLIS);
   }
 
@@ -308,13 +307,12 @@ final class NettyTransport implements Network.Links {
 
   @Override
   public void disconnect(NodeName peer, String reason) {
-    control.execute(
-        () -> {
-          Link link = table.get(peer);
-          if (link != null) {
-            table.end(link, reason);
-          }
-        });
+    control.execute(() -> {
+      Link link = table.get(peer);
+      if (link != null) {
+        table.end(link, reason);
+      }
+    });
   }
 
   @Override
@@ -343,12 +341,11 @@ final class NettyTransport implements Network.Links {
     }
     closed = true;
     Completion ended = new Completion();
-    control.execute(
-        () -> {
-          dialer.close();
-          table.close();
-          ended.complete();
-        });
+    control.execute(() -> {
+      dialer.close();
+      table.close();
+      ended.complete();
+    });
     // A broken loop runs nothing more, so the wait is bounded.
     if (ended.await(CLOSE_TIMEOUT_MILLIS)) {
       channels.close(channel -> channel instanceof ServerChannel);
@@ -467,14 +464,13 @@ final class NettyTransport implements Network.Links {
       shake
           .channel()
           .loop()
-          .execute(
-              () -> {
-                shake.end();
-                if (shake.channel().channel().isActive()) {
-                  shake.channel().send(Frames.ACCEPTED, clock.now(), new byte[0]);
-                  attach(link, hello.lane(), shake.channel());
-                }
-              });
+          .execute(() -> {
+            shake.end();
+            if (shake.channel().channel().isActive()) {
+              shake.channel().send(Frames.ACCEPTED, clock.now(), new byte[0]);
+              attach(link, hello.lane(), shake.channel());
+            }
+          });
     }
   }
 

@@ -122,11 +122,10 @@ record SecurityChange(
                 .toList(),
             next);
     return links.stream()
-        .filter(
-            link ->
-                link.member().isGateway()
-                    ? !Optional.empty().equals(answers.get(link.name()))
-                    : tryHandshake(link, next).isPresent())
+        .filter(link ->
+            link.member().isGateway()
+                ? !Optional.empty().equals(answers.get(link.name()))
+                : tryHandshake(link, next).isPresent())
         .toList();
   }
 

@@ -66,11 +66,10 @@ public final class Deadlines {
       return row;
     }
     List<Sibling> siblings = new ArrayList<>(row.siblings());
-    siblings.replaceAll(
-        one ->
-            wouldOutlive(one, millis) && !isAfter(one, millis, nowMillis)
-                ? one.expiringAt(millis)
-                : one);
+    siblings.replaceAll(one ->
+        wouldOutlive(one, millis) && !isAfter(one, millis, nowMillis)
+            ? one.expiringAt(millis)
+            : one);
     return new Row(row.context(), siblings).knowing(row.elements());
   }
 

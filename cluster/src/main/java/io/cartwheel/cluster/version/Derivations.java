@@ -40,10 +40,8 @@ public final class Derivations {
       return row;
     }
     List<Sibling> standing =
-        row.without(
-                one ->
-                    isRenewal(one)
-                        && row.siblings().stream().anyMatch(other -> supersedes(other, one)))
+        row.without(one ->
+                isRenewal(one) && row.siblings().stream().anyMatch(other -> supersedes(other, one)))
             .siblings();
     return new Row(row.context(), standing.stream().map(one -> withExpiry(one, standing)).toList())
         .knowing(row.elements());

@@ -142,12 +142,10 @@ public final class HyperLogLogs {
   /** By a later delete or other value. */
   private static boolean isReplaced(Sibling part, Row row) {
     return row.siblings().stream()
-        .anyMatch(
-            other ->
-                !isAddedTo(other)
-                    && other.form() != Sibling.Form.STRIPPED
-                    && other.impliedDerivation().valueTime()
-                        > part.impliedDerivation().valueTime());
+        .anyMatch(other ->
+            !isAddedTo(other)
+                && other.form() != Sibling.Form.STRIPPED
+                && other.impliedDerivation().valueTime() > part.impliedDerivation().valueTime());
   }
 
   /** The union of one or more strings; null unless all are intact HyperLogLogs. */

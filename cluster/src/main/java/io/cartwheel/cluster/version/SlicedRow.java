@@ -59,11 +59,10 @@ public record SlicedRow(Row row, List<Value> values) {
 
   /** The row, in which the omitted values have their {@link Sibling#storedBytes}. */
   public Row withLengths() {
-    return row.withEach(
-        one -> {
-          Value value = one.form() == Sibling.Form.OMITTED ? valueOf(one) : null;
-          return value == null ? one : one.omitting(value.length);
-        });
+    return row.withEach(one -> {
+      Value value = one.form() == Sibling.Form.OMITTED ? valueOf(one) : null;
+      return value == null ? one : one.omitting(value.length);
+    });
   }
 
   /**

@@ -90,17 +90,16 @@ class ExchangeTest {
   void storeARow() {
     ring.reachable.add(PEER);
     replica.start();
-    shard.loop.execute(
-        () -> {
-          freshness.onRing();
-          replica
-              .rows(0)
-              .update(
-                  List.of(KEY),
-                  rows -> List.of(shard.overwritten(StoredRow.ABSENT, "v")),
-                  Durability.BUFFERED,
-                  () -> {});
-        });
+    shard.loop.execute(() -> {
+      freshness.onRing();
+      replica
+          .rows(0)
+          .update(
+              List.of(KEY),
+              rows -> List.of(shard.overwritten(StoredRow.ABSENT, "v")),
+              Durability.BUFFERED,
+              () -> {});
+    });
     shard.time.advanceMillis(1_000);
   }
 

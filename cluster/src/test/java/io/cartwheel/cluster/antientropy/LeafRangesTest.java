@@ -40,10 +40,9 @@ class LeafRangesTest {
 
   private static boolean contains(List<LeafRanges.Range> ranges, long position) {
     return ranges.stream()
-        .anyMatch(
-            range ->
-                Long.compareUnsigned(range.from(), position) <= 0
-                    && Long.compareUnsigned(position, range.to() - 1) <= 0);
+        .anyMatch(range ->
+            Long.compareUnsigned(range.from(), position) <= 0
+                && Long.compareUnsigned(position, range.to() - 1) <= 0);
   }
 
   @Test

@@ -138,11 +138,9 @@ class CollectionModelTest {
       steps.add(new Step("sync of " + node, world -> world.sync(node)));
       steps.add(new Step("packing at " + node, world -> world.pack(node)));
       IntStream.of(0, 1, 4)
-          .forEach(
-              ago ->
-                  steps.add(
-                      new Step(
-                          "write -" + ago + " to " + node, world -> world.deliver(node, ago))));
+          .forEach(ago ->
+              steps.add(
+                  new Step("write -" + ago + " to " + node, world -> world.deliver(node, ago))));
     }
     steps.add(new Step("crash of 1", world -> world.crash(1)));
     for (int seed : IntStream.range(0, WALKS).toArray()) {

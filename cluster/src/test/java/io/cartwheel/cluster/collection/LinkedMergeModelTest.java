@@ -125,17 +125,16 @@ class LinkedMergeModelTest {
       Walk walk = new Walk(seed, 3);
       long[] expected = {0};
       State end =
-          walk.run(
-              key -> {
-                if (!key.reading().exists() || walk.random.nextInt(8) == 0) {
-                  expected[0] = (expected[0] / SET_UNIT + 1) * SET_UNIT;
-                  key.set(digits(expected[0]), Sibling.STRING, Sibling.NO_EXPIRY);
-                } else {
-                  int amount = walk.random.nextInt(3);
-                  expected[0] += number(key) / SET_UNIT == expected[0] / SET_UNIT ? amount : 0;
-                  key.increment(digits(number(key) + amount), Sibling.NO_EXPIRY);
-                }
-              });
+          walk.run(key -> {
+            if (!key.reading().exists() || walk.random.nextInt(8) == 0) {
+              expected[0] = (expected[0] / SET_UNIT + 1) * SET_UNIT;
+              key.set(digits(expected[0]), Sibling.STRING, Sibling.NO_EXPIRY);
+            } else {
+              int amount = walk.random.nextInt(3);
+              expected[0] += number(key) / SET_UNIT == expected[0] / SET_UNIT ? amount : 0;
+              key.increment(digits(number(key) + amount), Sibling.NO_EXPIRY);
+            }
+          });
       assertEquals(expected[0], number(walk.draft(0, end)), "seed " + seed);
     }
   }
@@ -170,9 +169,8 @@ class LinkedMergeModelTest {
   void beforeAllSitesHaveVersion3_noRowHasASource() {
     Walk counter = new Walk(1, 2);
     counter.run(key -> key.increment(digits(number(key) + 1), Sibling.NO_EXPIRY));
-    counter.past.forEach(
-        state ->
-            state.head().row().siblings().forEach(one -> assertNull(one.derivation().source())));
+    counter.past.forEach(state ->
+        state.head().row().siblings().forEach(one -> assertNull(one.derivation().source())));
     Walk field = new Walk(1, 2);
     field.run(key -> changeField(field, key));
     field.past.forEach(

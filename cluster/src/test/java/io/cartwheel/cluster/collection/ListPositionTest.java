@@ -49,12 +49,8 @@ class ListPositionTest {
             return ListPosition.between(left, right, request, serial, count);
           }
           return ListPosition.between(null, null, request, serial, count).stream()
-              .map(
-                  suffix ->
-                      ByteBuffer.allocate(left.length + suffix.length)
-                          .put(left)
-                          .put(suffix)
-                          .array())
+              .map(suffix ->
+                  ByteBuffer.allocate(left.length + suffix.length).put(left).put(suffix).array())
               .toList();
         };
     assertTrue(failingSeed(mutant).isPresent());

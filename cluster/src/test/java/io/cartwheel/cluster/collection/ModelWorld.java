@@ -232,11 +232,10 @@ final class ModelWorld implements MillisClock {
   private static long deadlineOf(List<Write> heads, ToLongFunction<Write> knows) {
     long millis =
         heads.stream()
-            .filter(
-                one ->
-                    heads.stream()
-                        .mapToLong(knows)
-                        .noneMatch(other -> isLess(knows.applyAsLong(one), other)))
+            .filter(one ->
+                heads.stream()
+                    .mapToLong(knows)
+                    .noneMatch(other -> isLess(knows.applyAsLong(one), other)))
             .mapToLong(Write::expiryMillis)
             .max()
             .orElse(0);

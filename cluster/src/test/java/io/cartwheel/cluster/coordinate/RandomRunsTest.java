@@ -80,159 +80,153 @@ class RandomRunsTest {
 
   @Test
   void sequentialPlainSets_leaveNoSiblingsAndAreReadable() {
-    forSeeds(
-        seed -> {
-          SplittableRandom random = new SplittableRandom(seed);
-          CoordinatorCluster cluster = shaky(seed, 3 + random.nextInt(3), random);
-          String last = null;
-          List<String> uncertain = new ArrayList<>();
-          for (int i = 0; i < 40; i++) {
-            if (random.nextInt(4) == 0) {
-              fault(cluster, random);
-            }
-            // A retry judges by hybrid time what came after its first attempt: a client that goes
-            // from node to node must be slower than their clocks differ, here by a millisecond.
-            cluster.time.advanceMillis(random.nextInt(3) == 0 ? random.nextInt(2, 200) : 2);
-            String value = "v" + i;
-            Result<byte[]> result = cluster.await(cluster.set(anyUp(cluster, random), "k", value));
-            if (result.failure() == null) {
-              last = value;
-              uncertain.clear();
-            } else {
-              uncertain.add(value);
-            }
-            if (last != null && random.nextInt(3) == 0) {
-              var read = cluster.await(cluster.get(anyUp(cluster, random), "k"));
-              if (read.failure() == null) {
-                List<String> values = cluster.values(read);
-                assertEquals(1, values.size(), "siblings " + values + " after " + value);
-                assertTrue(
-                    values.get(0).equals(last) || uncertain.contains(values.get(0)),
-                    values + ", not " + last + " or " + uncertain);
-              }
-            }
+    forSeeds(seed -> {
+      SplittableRandom random = new SplittableRandom(seed);
+      CoordinatorCluster cluster = shaky(seed, 3 + random.nextInt(3), random);
+      String last = null;
+      List<String> uncertain = new ArrayList<>();
+      for (int i = 0; i < 40; i++) {
+        if (random.nextInt(4) == 0) {
+          fault(cluster, random);
+        }
+        // A retry judges by hybrid time what came after its first attempt: a client that goes
+        // from node to node must be slower than their clocks differ, here by a millisecond.
+        cluster.time.advanceMillis(random.nextInt(3) == 0 ? random.nextInt(2, 200) : 2);
+        String value = "v" + i;
+        Result<byte[]> result = cluster.await(cluster.set(anyUp(cluster, random), "k", value));
+        if (result.failure() == null) {
+          last = value;
+          uncertain.clear();
+        } else {
+          uncertain.add(value);
+        }
+        if (last != null && random.nextInt(3) == 0) {
+          var read = cluster.await(cluster.get(anyUp(cluster, random), "k"));
+          if (read.failure() == null) {
+            List<String> values = cluster.values(read);
+            assertEquals(1, values.size(), "siblings " + values + " after " + value);
+            assertTrue(
+                values.get(0).equals(last) || uncertain.contains(values.get(0)),
+                values + ", not " + last + " or " + uncertain);
           }
-          heal(cluster);
-          List<String> values = cluster.read(anyUp(cluster, random), "k");
-          assertEquals(1, values.size(), "siblings " + values);
-          assertTrue(cluster.inFlight().isEmpty(), () -> "left: " + cluster.inFlight());
-        });
+        }
+      }
+      heal(cluster);
+      List<String> values = cluster.read(anyUp(cluster, random), "k");
+      assertEquals(1, values.size(), "siblings " + values);
+      assertTrue(cluster.inFlight().isEmpty(), () -> "left: " + cluster.inFlight());
+    });
   }
 
   @Test
   void increments_areNeverAppliedTwice() {
-    forSeeds(
-        seed -> {
-          SplittableRandom random = new SplittableRandom(seed);
-          CoordinatorCluster cluster = shaky(seed, 3 + random.nextInt(2), random);
-          int done = 0;
-          int uncertain = 0;
-          for (int i = 0; i < 30; i++) {
-            if (random.nextInt(4) == 0) {
-              fault(cluster, random);
-            }
-            Result<byte[]> result = cluster.await(cluster.incr(anyUp(cluster, random), "k"));
-            if (result.failure() instanceof Failure.NoQuorum failure) {
-              uncertain += failure.mayTakeEffect() ? 1 : 0;
-            } else {
-              assertEquals(null, result.failure());
-              String reply = new String(result.value(), UTF_8);
-              if (reply.equals("CONFLICT")) {
-                // Two increments of a split; nobody has lost one. The run has said enough.
-                return;
-              }
-              done++;
-              long now = Long.parseLong(reply);
-              // Where all that was asked got lost it went on with what it had: siblings, later on.
-              assertTrue(
-                  (done <= now || cluster.lossRate > 0) && now <= done + uncertain,
-                  now + " after " + done + " done and " + uncertain + " uncertain");
-            }
+    forSeeds(seed -> {
+      SplittableRandom random = new SplittableRandom(seed);
+      CoordinatorCluster cluster = shaky(seed, 3 + random.nextInt(2), random);
+      int done = 0;
+      int uncertain = 0;
+      for (int i = 0; i < 30; i++) {
+        if (random.nextInt(4) == 0) {
+          fault(cluster, random);
+        }
+        Result<byte[]> result = cluster.await(cluster.incr(anyUp(cluster, random), "k"));
+        if (result.failure() instanceof Failure.NoQuorum failure) {
+          uncertain += failure.mayTakeEffect() ? 1 : 0;
+        } else {
+          assertEquals(null, result.failure());
+          String reply = new String(result.value(), UTF_8);
+          if (reply.equals("CONFLICT")) {
+            // Two increments of a split; nobody has lost one. The run has said enough.
+            return;
           }
-        });
+          done++;
+          long now = Long.parseLong(reply);
+          // Where all that was asked got lost it went on with what it had: siblings, later on.
+          assertTrue(
+              (done <= now || cluster.lossRate > 0) && now <= done + uncertain,
+              now + " after " + done + " done and " + uncertain + " uncertain");
+        }
+      }
+    });
   }
 
   @Test
   void concurrentIncrements_eachCountOnceWhileNothingFails() {
-    forSeeds(
-        seed -> {
-          SplittableRandom random = new SplittableRandom(seed);
-          CoordinatorCluster cluster = new CoordinatorCluster(seed, 5, 3, 2, 2);
-          cluster.maxDelayMicros = 1L + random.nextInt(5_000);
-          cluster.doubleRate = 0.2;
-          List<Later<Result<byte[]>>> all = new ArrayList<>();
-          for (int i = 0; i < 60; i++) {
-            all.add(cluster.incr(1 + random.nextInt(5), "k" + i % 2));
-            if (random.nextBoolean()) {
-              cluster.time.advanceMillis(random.nextInt(3));
-            }
-          }
-          List<String> replies = new ArrayList<>();
-          all.forEach(later -> replies.add(cluster.awaitReply(later)));
-          for (int n = 1; n <= 30; n++) {
-            String reply = Integer.toString(n);
-            assertEquals(2, replies.stream().filter(reply::equals).count(), reply);
-          }
-        });
+    forSeeds(seed -> {
+      SplittableRandom random = new SplittableRandom(seed);
+      CoordinatorCluster cluster = new CoordinatorCluster(seed, 5, 3, 2, 2);
+      cluster.maxDelayMicros = 1L + random.nextInt(5_000);
+      cluster.doubleRate = 0.2;
+      List<Later<Result<byte[]>>> all = new ArrayList<>();
+      for (int i = 0; i < 60; i++) {
+        all.add(cluster.incr(1 + random.nextInt(5), "k" + i % 2));
+        if (random.nextBoolean()) {
+          cluster.time.advanceMillis(random.nextInt(3));
+        }
+      }
+      List<String> replies = new ArrayList<>();
+      all.forEach(later -> replies.add(cluster.awaitReply(later)));
+      for (int n = 1; n <= 30; n++) {
+        String reply = Integer.toString(n);
+        assertEquals(2, replies.stream().filter(reply::equals).count(), reply);
+      }
+    });
   }
 
   @Test
   void concurrentContextWrites_surviveUntilSomebodyHasSeenThem() {
-    forSeeds(
-        seed -> {
-          SplittableRandom random = new SplittableRandom(seed);
-          CoordinatorCluster cluster = shaky(seed, 3 + random.nextInt(3), random);
-          VersionVector token = VersionVector.EMPTY;
-          List<String> expected = new ArrayList<>();
-          for (int round = 0; round < 6; round++) {
-            fault(cluster, random);
-            List<Later<Result<byte[]>>> all = new ArrayList<>();
-            for (int i = 0; i < 4; i++) {
-              String update = "SET " + round + "-" + i;
-              all.add(
-                  cluster.write(
-                      anyUp(cluster, random), List.of("k"), Kind.CONTEXT, update, token, 0));
-            }
-            expected.clear();
-            for (int i = 0; i < 4; i++) {
-              if (cluster.await(all.get(i)).failure() == null) {
-                expected.add(round + "-" + i);
-              }
-            }
-            heal(cluster);
-            var read = cluster.await(cluster.get(anyUp(cluster, random), "k"));
-            List<String> values = cluster.values(read);
-            assertTrue(values.containsAll(expected), values + " lacks some of " + expected);
-            assertEquals(values.stream().distinct().toList(), values, "one write twice");
-            token = read.value().context();
+    forSeeds(seed -> {
+      SplittableRandom random = new SplittableRandom(seed);
+      CoordinatorCluster cluster = shaky(seed, 3 + random.nextInt(3), random);
+      VersionVector token = VersionVector.EMPTY;
+      List<String> expected = new ArrayList<>();
+      for (int round = 0; round < 6; round++) {
+        fault(cluster, random);
+        List<Later<Result<byte[]>>> all = new ArrayList<>();
+        for (int i = 0; i < 4; i++) {
+          String update = "SET " + round + "-" + i;
+          all.add(
+              cluster.write(anyUp(cluster, random), List.of("k"), Kind.CONTEXT, update, token, 0));
+        }
+        expected.clear();
+        for (int i = 0; i < 4; i++) {
+          if (cluster.await(all.get(i)).failure() == null) {
+            expected.add(round + "-" + i);
           }
-        });
+        }
+        heal(cluster);
+        var read = cluster.await(cluster.get(anyUp(cluster, random), "k"));
+        List<String> values = cluster.values(read);
+        assertTrue(values.containsAll(expected), values + " lacks some of " + expected);
+        assertEquals(values.stream().distinct().toList(), values, "one write twice");
+        token = read.value().context();
+      }
+    });
   }
 
   @Test
   void concurrentWritesOfManyKeys_areNeverLostOnceAcknowledged() {
-    forSeeds(
-        seed -> {
-          SplittableRandom random = new SplittableRandom(seed);
-          CoordinatorCluster cluster = shaky(seed, 3 + random.nextInt(3), random);
-          List<Later<Result<byte[]>>> all = new ArrayList<>();
-          for (int i = 0; i < 60; i++) {
-            if (random.nextInt(10) == 0) {
-              fault(cluster, random);
-            }
-            all.add(cluster.set(anyUp(cluster, random), "key" + i, "v" + i));
-            if (random.nextBoolean()) {
-              cluster.time.advanceMillis(random.nextInt(100));
-            }
-          }
-          cluster.settle();
-          heal(cluster);
-          for (int i = 0; i < 60; i++) {
-            // An entry node that died has taken its clients' answers with it.
-            if (all.get(i).isDone() && all.get(i).value.failure() == null) {
-              assertEquals(List.of("v" + i), cluster.read(anyUp(cluster, random), "key" + i));
-            }
-          }
-        });
+    forSeeds(seed -> {
+      SplittableRandom random = new SplittableRandom(seed);
+      CoordinatorCluster cluster = shaky(seed, 3 + random.nextInt(3), random);
+      List<Later<Result<byte[]>>> all = new ArrayList<>();
+      for (int i = 0; i < 60; i++) {
+        if (random.nextInt(10) == 0) {
+          fault(cluster, random);
+        }
+        all.add(cluster.set(anyUp(cluster, random), "key" + i, "v" + i));
+        if (random.nextBoolean()) {
+          cluster.time.advanceMillis(random.nextInt(100));
+        }
+      }
+      cluster.settle();
+      heal(cluster);
+      for (int i = 0; i < 60; i++) {
+        // An entry node that died has taken its clients' answers with it.
+        if (all.get(i).isDone() && all.get(i).value.failure() == null) {
+          assertEquals(List.of("v" + i), cluster.read(anyUp(cluster, random), "key" + i));
+        }
+      }
+    });
   }
 }

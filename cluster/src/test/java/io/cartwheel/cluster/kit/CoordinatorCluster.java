@@ -203,13 +203,12 @@ public final class CoordinatorCluster {
       time.afterMillis(1, () -> arrive(from, target, message, clock));
       return;
     }
-    target.loop.execute(
-        () -> {
-          if (target.isUp) {
-            target.hybrid.observe(clock);
-            target.onMessage(from.name, message);
-          }
-        });
+    target.loop.execute(() -> {
+      if (target.isUp) {
+        target.hybrid.observe(clock);
+        target.onMessage(from.name, message);
+      }
+    });
   }
 
   /** The process dies: what it had in flight is gone, its rows stay; peers notice after a while. */
@@ -388,12 +387,11 @@ public final class CoordinatorCluster {
   /** Nothing is left in any shard. */
   public Map<NodeName, Integer> inFlight() {
     Map<NodeName, Integer> left = new LinkedHashMap<>();
-    nodes.forEach(
-        (name, node) -> {
-          if (node.isUp && node.shard.inFlight() > 0) {
-            left.put(name, node.shard.inFlight());
-          }
-        });
+    nodes.forEach((name, node) -> {
+      if (node.isUp && node.shard.inFlight() > 0) {
+        left.put(name, node.shard.inFlight());
+      }
+    });
     return left;
   }
 }

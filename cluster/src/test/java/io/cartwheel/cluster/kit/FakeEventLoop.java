@@ -243,12 +243,11 @@ public final class FakeEventLoop implements ChannelLoop {
           time.after(
               (long) (delayMillis * NANOS_PER_MILLI / rate),
               () ->
-                  execute(
-                      () -> {
-                        if (!cancelled) {
-                          task.run();
-                        }
-                      }));
+                  execute(() -> {
+                    if (!cancelled) {
+                      task.run();
+                    }
+                  }));
     }
 
     @Override

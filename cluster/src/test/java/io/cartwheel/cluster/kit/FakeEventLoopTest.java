@@ -15,13 +15,12 @@ class FakeEventLoopTest {
 
   @Test
   void phasesRunInOrderAfterAllTasks() {
-    loop.execute(
-        () -> {
-          loop.atTurnEnd(Phase.FLUSH, () -> log.add("flush"));
-          loop.atTurnEnd(Phase.SEND, () -> log.add("send"));
-          loop.atTurnEnd(Phase.RELEASE, () -> log.add("release"));
-          loop.atTurnEnd(Phase.COMMIT, () -> log.add("commit"));
-        });
+    loop.execute(() -> {
+      loop.atTurnEnd(Phase.FLUSH, () -> log.add("flush"));
+      loop.atTurnEnd(Phase.SEND, () -> log.add("send"));
+      loop.atTurnEnd(Phase.RELEASE, () -> log.add("release"));
+      loop.atTurnEnd(Phase.COMMIT, () -> log.add("commit"));
+    });
     loop.execute(() -> log.add("task"));
 
     time.settle();
@@ -32,15 +31,14 @@ class FakeEventLoopTest {
 
   @Test
   void registrationForAnEarlierPhaseRunsInAFurtherTurnAtOnce() {
-    loop.execute(
-        () ->
-            loop.atTurnEnd(
-                Phase.RELEASE,
-                () -> {
-                  log.add("release");
-                  loop.atTurnEnd(Phase.COMMIT, () -> log.add("second commit"));
-                  loop.atTurnEnd(Phase.FLUSH, () -> log.add("flush"));
-                }));
+    loop.execute(() ->
+        loop.atTurnEnd(
+            Phase.RELEASE,
+            () -> {
+              log.add("release");
+              loop.atTurnEnd(Phase.COMMIT, () -> log.add("second commit"));
+              loop.atTurnEnd(Phase.FLUSH, () -> log.add("flush"));
+            }));
 
     time.settle();
 
@@ -67,12 +65,11 @@ class FakeEventLoopTest {
       SimulatedTime seeded = new SimulatedTime(seed);
       FakeEventLoop seededLoop = seeded.newLoop();
       List<Integer> order = new ArrayList<>();
-      seededLoop.execute(
-          () -> {
-            order.add(0);
-            seededLoop.execute(() -> order.add(3));
-            seededLoop.execute(() -> order.add(4));
-          });
+      seededLoop.execute(() -> {
+        order.add(0);
+        seededLoop.execute(() -> order.add(3));
+        seededLoop.execute(() -> order.add(4));
+      });
       seededLoop.execute(() -> order.add(1));
       seededLoop.execute(() -> order.add(2));
       seeded.settle();

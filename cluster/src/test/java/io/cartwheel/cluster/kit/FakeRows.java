@@ -150,17 +150,16 @@ public final class FakeRows implements LocalRows {
       Durability durability,
       Runnable stored,
       RowBound bound) {
-    whenWarm(
-        () -> {
-          List<StoredRow> before = keys.stream().<StoredRow>map(this::get).toList();
-          List<StoredRow> after = step.apply(before);
-          for (int i = 0; i < keys.size(); i++) {
-            if (!after.get(i).equals(before.get(i))) {
-              stage(keys.get(i), after.get(i));
-            }
-          }
-          whenStored(durability, stored);
-        });
+    whenWarm(() -> {
+      List<StoredRow> before = keys.stream().<StoredRow>map(this::get).toList();
+      List<StoredRow> after = step.apply(before);
+      for (int i = 0; i < keys.size(); i++) {
+        if (!after.get(i).equals(before.get(i))) {
+          stage(keys.get(i), after.get(i));
+        }
+      }
+      whenStored(durability, stored);
+    });
   }
 
   @Override
@@ -263,10 +262,8 @@ public final class FakeRows implements LocalRows {
           Row own = rows.get(0).row();
           boolean uncovered =
               own.siblings().stream()
-                  .anyMatch(
-                      s ->
-                          s.isLive(node.hybrid.nowMillis())
-                              && !merge.row().context().covers(s.dot()));
+                  .anyMatch(s ->
+                      s.isLive(node.hybrid.nowMillis()) && !merge.row().context().covers(s.dot()));
           held[0] = uncovered ? own : Row.EMPTY;
           return List.of(rows.get(0).merge(merge.row()));
         },
@@ -284,10 +281,9 @@ public final class FakeRows implements LocalRows {
 
   private boolean hasLiveKey(int partition, long nowMillis) {
     return disk.entrySet().stream()
-        .anyMatch(
-            entry ->
-                entry.getKey().partition(node.table.partitions()) == partition
-                    && entry.getValue().row().liveCount(nowMillis) > 0);
+        .anyMatch(entry ->
+            entry.getKey().partition(node.table.partitions()) == partition
+                && entry.getValue().row().liveCount(nowMillis) > 0);
   }
 
   private Scanned page(ScanMessages.Scan scan, Predicate<Row> shown) {

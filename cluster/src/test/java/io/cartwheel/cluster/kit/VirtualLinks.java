@@ -135,12 +135,11 @@ final class VirtualLinks implements Network.Links {
       answered(address, target.self);
       return;
     }
-    target.control.execute(
-        () -> {
-          String refusal = target.gate.refuse(self, gate.identity());
-          NodeVersions hello = gate.versions();
-          control.execute(() -> onHandShaken(address, target, refusal, hello));
-        });
+    target.control.execute(() -> {
+      String refusal = target.gate.refuse(self, gate.identity());
+      NodeVersions hello = gate.versions();
+      control.execute(() -> onHandShaken(address, target, refusal, hello));
+    });
   }
 
   private void onHandShaken(
@@ -192,12 +191,11 @@ final class VirtualLinks implements Network.Links {
     refusals.remove(peer.self.peerAddress());
     peers.put(peer.self.name(), peer);
     heard.put(peer.self.name(), network.time.monotonicNanos());
-    control.execute(
-        () -> {
-          if (!closed && link.open) {
-            listener.onConnected(peer.self);
-          }
-        });
+    control.execute(() -> {
+      if (!closed && link.open) {
+        listener.onConnected(peer.self);
+      }
+    });
   }
 
   void unlink(VirtualLinks peer) {
@@ -217,12 +215,11 @@ final class VirtualLinks implements Network.Links {
           links.remove(peer.self.name());
           peers.remove(peer.self.name());
           heard.remove(peer.self.name());
-          control.execute(
-              () -> {
-                if (!closed) {
-                  listener.onDisconnected(peer.self.name());
-                }
-              });
+          control.execute(() -> {
+            if (!closed) {
+              listener.onDisconnected(peer.self.name());
+            }
+          });
         });
   }
 

@@ -38,17 +38,16 @@ public final class Wire {
     return IntStream.range(0, MergeAll.MAX_PARTS)
         .filter(part -> (all.answered() & 1L << part) != 0)
         .mapToObj(all::replyTo)
-        .<Message>map(
-            reply ->
-                reply instanceof MergeMessages.Merged it
-                    ? new MergeMessages.Merged(
-                        partId(all.id(), it.id()),
-                        it.current(),
-                        it.owner(),
-                        it.keptFor(),
-                        it.heldMore(),
-                        it.held())
-                    : reply)
+        .<Message>map(reply ->
+            reply instanceof MergeMessages.Merged it
+                ? new MergeMessages.Merged(
+                    partId(all.id(), it.id()),
+                    it.current(),
+                    it.owner(),
+                    it.keptFor(),
+                    it.heldMore(),
+                    it.held())
+                : reply)
         .toList();
   }
 

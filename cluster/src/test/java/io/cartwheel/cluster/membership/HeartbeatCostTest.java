@@ -54,11 +54,10 @@ class HeartbeatCostTest {
     }
     FakeEventLoop loop = time.newLoop();
     Membership membership = firstOf(members, partitions, loop);
-    loop.execute(
-        () -> {
-          membership.events().start(peers, peers, peers);
-          members.subList(1, nodes).forEach(membership.events()::onConnected);
-        });
+    loop.execute(() -> {
+      membership.events().start(peers, peers, peers);
+      members.subList(1, nodes).forEach(membership.events()::onConnected);
+    });
     time.advanceMillis(1_100);
 
     peers.messages = 0;

@@ -16,12 +16,11 @@ public final class EncodedMessages {
   public static List<byte[]> oneOfEachType() {
     RandomMessages messages = new RandomMessages(new SplittableRandom(1));
     return RandomMessages.types().stream()
-        .map(
-            type -> {
-              ByteWriter out = new ByteWriter();
-              MessageCodec.write(out, messages.message(type), NEWEST);
-              return out.toByteArray();
-            })
+        .map(type -> {
+          ByteWriter out = new ByteWriter();
+          MessageCodec.write(out, messages.message(type), NEWEST);
+          return out.toByteArray();
+        })
         .toList();
   }
 }

@@ -111,21 +111,19 @@ class ArrivingElementsTest {
 
   /** The first owner is two milliseconds away, and gets no repair. */
   private void holdRowsUntil(long dueNanos) {
-    cluster.network.setWeather(
-        (from, to, message, fairNanos) -> {
-          if (!to.equals(nodes.get(0).address())) {
-            return new VirtualNetwork.Passage(List.of(fairNanos), false);
-          }
-          boolean isHeld = message instanceof MergeMessages.Merge merge && merge.rows().size() > 1;
-          boolean isRepair =
-              (message instanceof MergeMessages.Merge && !isHeld)
-                  || message instanceof ExchangeMessages.CompareRoots
-                  || message instanceof ExchangeMessages.RootsCompared;
+    cluster.network.setWeather((from, to, message, fairNanos) -> {
+      if (!to.equals(nodes.get(0).address())) {
+        return new VirtualNetwork.Passage(List.of(fairNanos), false);
+      }
+      boolean isHeld = message instanceof MergeMessages.Merge merge && merge.rows().size() > 1;
+      boolean isRepair =
+          (message instanceof MergeMessages.Merge && !isHeld)
+              || message instanceof ExchangeMessages.CompareRoots
+              || message instanceof ExchangeMessages.RootsCompared;
 
-          long nanos =
-              Math.max(2 * MILLI_NANOS, isHeld ? dueNanos - cluster.time.monotonicNanos() : 0);
-          return new VirtualNetwork.Passage(isRepair ? List.of() : List.of(nanos), isHeld);
-        });
+      long nanos = Math.max(2 * MILLI_NANOS, isHeld ? dueNanos - cluster.time.monotonicNanos() : 0);
+      return new VirtualNetwork.Passage(isRepair ? List.of() : List.of(nanos), isHeld);
+    });
   }
 
   private void begin(int place, int command, Consumer<Result<byte[]>> done) {

@@ -151,11 +151,9 @@ class CacheClusterTest {
     cluster.awaitLasting(
         () ->
             running()
-                .allMatch(
-                    at ->
-                        at.storedKeys().stream()
-                            .allMatch(
-                                key -> key.equals("deleted") || at.row(key).liveCount(0) > 0)),
+                .allMatch(at ->
+                    at.storedKeys().stream()
+                        .allMatch(key -> key.equals("deleted") || at.row(key).liveCount(0) > 0)),
         "purge");
   }
 
@@ -308,13 +306,12 @@ class CacheClusterTest {
   }
 
   private void delayEvictions(long millis) {
-    cluster.network.setWeather(
-        (from, to, message, delay) -> {
-          List<Message> all =
-              message instanceof Message.Batch batch ? batch.messages() : List.of(message);
-          boolean isLate = all.stream().anyMatch(CacheMessage.Evict.class::isInstance);
-          return new VirtualNetwork.Passage(List.of(isLate ? millis * 1_000_000 : delay), true);
-        });
+    cluster.network.setWeather((from, to, message, delay) -> {
+      List<Message> all =
+          message instanceof Message.Batch batch ? batch.messages() : List.of(message);
+      boolean isLate = all.stream().anyMatch(CacheMessage.Evict.class::isInstance);
+      return new VirtualNetwork.Passage(List.of(isLate ? millis * 1_000_000 : delay), true);
+    });
   }
 
   @Test
@@ -334,10 +331,8 @@ class CacheClusterTest {
     Machine node = cluster.machine(0);
     List<CacheMessage.Victim> victims =
         IntStream.range(0, 3)
-            .mapToObj(
-                i ->
-                    new CacheMessage.Victim(
-                        TestUpdates.key(name(i)), node.row(name(i)).latestTime()))
+            .mapToObj(i ->
+                new CacheMessage.Victim(TestUpdates.key(name(i)), node.row(name(i)).latestTime()))
             .toList();
     write(name(0), STRING);
     limit(name(1), 0);

@@ -69,10 +69,8 @@ class CatchUpCostTest {
   private static List<String> keysOfOneLeaf(String tag) {
     return IntStream.iterate(0, i -> i + 1)
         .mapToObj(i -> tag + i)
-        .filter(
-            key ->
-                Long.numberOfLeadingZeros(TestUpdates.key(key).position() << Position.SLOT_BITS)
-                    >= 4)
+        .filter(key ->
+            Long.numberOfLeadingZeros(TestUpdates.key(key).position() << Position.SLOT_BITS) >= 4)
         .limit(ROWS_PER_LEAF)
         .toList();
   }

@@ -54,10 +54,9 @@ class ClusterVersionTest {
       seed.build = NEW;
       seed.start();
       RingView ring = seed.node.ring();
-      seed.node.whenReady(
-          () ->
-              wasReadyTooEarly.add(
-                  ring.admin().upgrade().active() < 2 && !ring.state().has(Condition.FOUNDING)));
+      seed.node.whenReady(() ->
+          wasReadyTooEarly.add(
+              ring.admin().upgrade().active() < 2 && !ring.state().has(Condition.FOUNDING)));
     }
 
     awaitActive(2);
@@ -167,9 +166,8 @@ class ClusterVersionTest {
     String reason = emptied.node.ring().state().unreadyReason();
     assertTrue(reason.contains("the build of n2 supports 1..1; upgrade n2"), reason);
 
-    cluster.network.observe(
-        (from, to, message, arrives) ->
-            assertTrue(!to.equals(emptied.name()) || stored(2).required() == 2));
+    cluster.network.observe((from, to, message, arrives) ->
+        assertTrue(!to.equals(emptied.name()) || stored(2).required() == 2));
     restart(2, NEW);
     awaitActive(2);
   }
@@ -199,9 +197,8 @@ class ClusterVersionTest {
     waiting.start();
     cluster.await(() -> cluster.machine(0).node.ring().admin().seats().size() == 4, "newcomer");
 
-    cluster.network.observe(
-        (from, to, message, arrives) ->
-            assertFalse(arrives && to.equals(waiting.name()) && admin(0).active() == 2));
+    cluster.network.observe((from, to, message, arrives) ->
+        assertFalse(arrives && to.equals(waiting.name()) && admin(0).active() == 2));
     assertNull(finalizeAt(1));
     cluster.await(
         () -> waiting.node.ring().state().unreadyReason().contains("upgrade n3"), "refusal");
@@ -221,10 +218,9 @@ class ClusterVersionTest {
   }
 
   private void loseVersionMessages() {
-    cluster.network.setWeather(
-        (from, to, message, delay) ->
-            new VirtualNetwork.Passage(
-                message instanceof Control.TellVersion ? List.of() : List.of(delay), false));
+    cluster.network.setWeather((from, to, message, delay) ->
+        new VirtualNetwork.Passage(
+            message instanceof Control.TellVersion ? List.of() : List.of(delay), false));
   }
 
   private void start(VersionRange... builds) {

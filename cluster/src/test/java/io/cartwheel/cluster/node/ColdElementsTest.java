@@ -41,11 +41,10 @@ class ColdElementsTest extends OneCollection {
     start(3, CACHE_BYTES, AMPLE_BYTES);
     put(0, FIELDS, 1);
 
-    write(
-        key -> {
-          fields(key).put(field(0, 2));
-          fields(key).remove(name(0));
-        });
+    write(key -> {
+      fields(key).put(field(0, 2));
+      fields(key).remove(name(0));
+    });
 
     assertEquals(FIELDS - 1, size(0));
   }
@@ -53,10 +52,8 @@ class ColdElementsTest extends OneCollection {
   @Test
   void aFieldThatExpires_isRead_soThatItsDeadlineGoesWithIt() {
     start(3, CACHE_BYTES, AMPLE_BYTES);
-    write(
-        key ->
-            fields(key)
-                .put(new Element(name(0), new byte[1], key.execution().nowMillis() + 9_000)));
+    write(key ->
+        fields(key).put(new Element(name(0), new byte[1], key.execution().nowMillis() + 9_000)));
     put(1, FIELDS, 1);
 
     put(0, 1, 1);
@@ -124,11 +121,9 @@ class ColdElementsTest extends OneCollection {
   private void push(int from, int to) {
     for (int next = from; next < to; next += 100) {
       int first = next;
-      write(
-          key ->
-              IntStream.range(first, first + 100)
-                  .forEach(
-                      i -> key.elements(ElementKind.ITEM).put(new Element(name(i), new byte[1]))));
+      write(key ->
+          IntStream.range(first, first + 100)
+              .forEach(i -> key.elements(ElementKind.ITEM).put(new Element(name(i), new byte[1]))));
     }
     cluster.time.advanceMillis(10);
   }
@@ -137,10 +132,9 @@ class ColdElementsTest extends OneCollection {
   private void put(int from, int to, int value) {
     for (int next = from; next < to; next += 20) {
       int first = next;
-      write(
-          key ->
-              IntStream.range(first, Math.min(to, first + 20))
-                  .forEach(i -> fields(key).put(field(i, value))));
+      write(key ->
+          IntStream.range(first, Math.min(to, first + 20))
+              .forEach(i -> fields(key).put(field(i, value))));
     }
     cluster.time.advanceMillis(10);
   }

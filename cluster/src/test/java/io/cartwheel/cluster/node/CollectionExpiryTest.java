@@ -101,13 +101,12 @@ class CollectionExpiryTest extends OneCollection {
     cutBefore(1);
     write(1, key -> addExpiring(key, 100 * PASS_MILLIS));
     cluster.network.heal();
-    cluster.network.setWeather(
-        (from, to, message, nanos) ->
-            new VirtualNetwork.Passage(
-                message instanceof MergeMessages.Merge merge && late.isInstance(merge.entry())
-                    ? List.of()
-                    : List.of(nanos),
-                false));
+    cluster.network.setWeather((from, to, message, nanos) ->
+        new VirtualNetwork.Passage(
+            message instanceof MergeMessages.Merge merge && late.isInstance(merge.entry())
+                ? List.of()
+                : List.of(nanos),
+            false));
     cluster.time.advanceMillis(PASS_MILLIS);
     assertEquals(1, nodes.get(0).storedKeys().size());
 

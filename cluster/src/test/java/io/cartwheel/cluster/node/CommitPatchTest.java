@@ -233,12 +233,9 @@ class CommitPatchTest extends TransactionCluster {
   @Test
   void lateRecord_whoseBaseHasBeenOverwritten_deliversItsOtherKeys_andEnds() {
     String other = startWithWitnessesApart();
-    lose(
-        (from, to, message) ->
-            hasPatch(message)
-                || (message instanceof ReadRow
-                    && !ownersOf(KEY).contains(from)
-                    && from != gateway));
+    lose((from, to, message) ->
+        hasPatch(message)
+            || (message instanceof ReadRow && !ownersOf(KEY).contains(from) && from != gateway));
     assertInDoubt(write(gateway, "SETRANGE 0 x", other, KEY));
     valueOf(write(owner(KEY, 0), "SET later", KEY));
     cluster.await(

@@ -53,15 +53,14 @@ class CopiesTest {
 
   /** Nothing brings rows to these nodes. */
   private void starve(List<SimulatedCluster.Machine> starved) {
-    cluster.network.setWeather(
-        (from, to, message, delayNanos) -> {
-          boolean isLost =
-              (Wire.bringsRows(message)
-                      || message instanceof ExchangeMessages.RowsCompared
-                      || message instanceof StreamMessages.FetchedPage)
-                  && starved.stream().anyMatch(node -> node.address().equals(to));
-          return new VirtualNetwork.Passage(isLost ? List.of() : List.of(delayNanos), false);
-        });
+    cluster.network.setWeather((from, to, message, delayNanos) -> {
+      boolean isLost =
+          (Wire.bringsRows(message)
+                  || message instanceof ExchangeMessages.RowsCompared
+                  || message instanceof StreamMessages.FetchedPage)
+              && starved.stream().anyMatch(node -> node.address().equals(to));
+      return new VirtualNetwork.Passage(isLost ? List.of() : List.of(delayNanos), false);
+    });
   }
 
   @Test

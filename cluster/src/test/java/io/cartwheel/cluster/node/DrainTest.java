@@ -103,15 +103,13 @@ class DrainTest extends ClusterWithClients {
       startWithClients(1, inTransactions);
       restartDrainedWithoutALink(1);
       // Heartbeats are punctual, so the nodes are only busy.
-      cluster.network.setWeather(
-          (from, to, message, fairNanos) ->
-              new Passage(
-                  List.of(message instanceof Message.Reply ? SLOW_NANOS : fairNanos),
-                  message instanceof Control));
+      cluster.network.setWeather((from, to, message, fairNanos) ->
+          new Passage(
+              List.of(message instanceof Message.Reply ? SLOW_NANOS : fairNanos),
+              message instanceof Control));
       cluster.time.advanceMillis(100);
-      cluster.network.setWeather(
-          (from, to, message, fairNanos) ->
-              new Passage(List.of(fairNanos), message instanceof Control));
+      cluster.network.setWeather((from, to, message, fairNanos) ->
+          new Passage(List.of(fairNanos), message instanceof Control));
       endClients();
       if (!inTransactions) {
         assertEveryAppendIsThere();

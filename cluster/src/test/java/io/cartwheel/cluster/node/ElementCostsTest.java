@@ -138,12 +138,11 @@ class ElementCostsTest extends OneCollection {
   @Test
   void aColdQueue_isReadAheadOfItsPops_byEachReplica() {
     start(3);
-    write(
-        key -> {
-          for (int i = 0; i < 3_000; i++) {
-            key.elements(ElementKind.ITEM).put(new Element(name(i), new byte[20]));
-          }
-        });
+    write(key -> {
+      for (int i = 0; i < 3_000; i++) {
+        key.elements(ElementKind.ITEM).put(new Element(name(i), new byte[20]));
+      }
+    });
     cluster.time.advanceMillis(2_000);
     nodes.forEach(Machine::kill);
     nodes.forEach(Machine::start);
@@ -151,11 +150,10 @@ class ElementCostsTest extends OneCollection {
     int before = nodes.get(2).disk.gets.get();
 
     for (int i = 0; i < 600; i++) {
-      write(
-          key -> {
-            Elements items = key.elements(ElementKind.ITEM);
-            items.remove(items.byName().at(0).name());
-          });
+      write(key -> {
+        Elements items = key.elements(ElementKind.ITEM);
+        items.remove(items.byName().at(0).name());
+      });
     }
 
     int gets = nodes.get(2).disk.gets.get() - before;

@@ -29,16 +29,15 @@ class ExpiredFieldsTest extends OneCollection {
     fill(FIELDS, FIELDS + 2);
     expireMany();
 
-    writeMeanwhile(
-        key -> {
-          assertEquals(2, fields(key).size());
-          assertNull(fields(key).get(name(0)));
-          assertNull(fields(key).remove(name(1)));
-          assertTrue(fields(key).put(new Element(name(2), SEVEN)));
-          assertFalse(fields(key).put(new Element(name(FIELDS), SEVEN)));
-          fields(key).increment(new Element(name(3), new byte[] {'1'}));
-          assertEquals(4, fields(key).size());
-        });
+    writeMeanwhile(key -> {
+      assertEquals(2, fields(key).size());
+      assertNull(fields(key).get(name(0)));
+      assertNull(fields(key).remove(name(1)));
+      assertTrue(fields(key).put(new Element(name(2), SEVEN)));
+      assertFalse(fields(key).put(new Element(name(FIELDS), SEVEN)));
+      fields(key).increment(new Element(name(3), new byte[] {'1'}));
+      assertEquals(4, fields(key).size());
+    });
 
     assertEquals(List.of(2, 3, FIELDS, FIELDS + 1), show(1, ExpiredFieldsTest::names));
     assertFalse(show(0, Draft::isOverdue));
@@ -48,19 +47,17 @@ class ExpiredFieldsTest extends OneCollection {
   @Test
   void ifTheyWereAll_theKeyIsGoneAtOnce_andItsDeadlineIsNotThatOfTheNext() {
     start(3);
-    write(
-        key -> {
-          fields(key).put(new Element(name(0), SEVEN));
-          key.expireAt(key.execution().nowMillis() + 60_000);
-        });
+    write(key -> {
+      fields(key).put(new Element(name(0), SEVEN));
+      key.expireAt(key.execution().nowMillis() + 60_000);
+    });
     expireMany();
 
-    writeMeanwhile(
-        key -> {
-          assertEquals(Draft.NONE, key.type());
-          key.elements(ElementKind.ITEM).put(new Element(name(0), SEVEN));
-          assertEquals(1, key.elements(ElementKind.ITEM).byName().names(0, 9).size());
-        });
+    writeMeanwhile(key -> {
+      assertEquals(Draft.NONE, key.type());
+      key.elements(ElementKind.ITEM).put(new Element(name(0), SEVEN));
+      assertEquals(1, key.elements(ElementKind.ITEM).byName().names(0, 9).size());
+    });
     cluster.awaitLasting(() -> !show(0, Draft::isOverdue), "their removal");
 
     Sibling head = show(1, key -> key.reading().single());
@@ -75,12 +72,11 @@ class ExpiredFieldsTest extends OneCollection {
     start(1);
     expireMany();
 
-    write(
-        key -> {
-          for (int i = 0; i < FIELDS; i++) {
-            fields(key).put(new Element(name(i), SEVEN));
-          }
-        });
+    write(key -> {
+      for (int i = 0; i < FIELDS; i++) {
+        fields(key).put(new Element(name(i), SEVEN));
+      }
+    });
 
     assertEquals(FIELDS, size(0));
   }
@@ -90,22 +86,20 @@ class ExpiredFieldsTest extends OneCollection {
     long millis = cluster.time.wallMillis() + 5_000;
     for (int next = 0; next < FIELDS; next += ExecutionContext.MAX_EXPIRED) {
       int first = next;
-      write(
-          key -> {
-            for (int i = first; i < first + ExecutionContext.MAX_EXPIRED; i++) {
-              fields(key).put(new Element(name(i), SEVEN, millis));
-            }
-          });
+      write(key -> {
+        for (int i = first; i < first + ExecutionContext.MAX_EXPIRED; i++) {
+          fields(key).put(new Element(name(i), SEVEN, millis));
+        }
+      });
     }
     cluster.time.advanceMillis(millis - cluster.time.wallMillis());
   }
 
   private void writeMeanwhile(Consumer<Draft> command) {
-    write(
-        key -> {
-          assertTrue(key.isOverdue());
-          command.accept(key);
-        });
+    write(key -> {
+      assertTrue(key.isOverdue());
+      command.accept(key);
+    });
   }
 
   private static List<Integer> names(Draft key) {

@@ -76,13 +76,10 @@ class FailoverTest extends OneCollection {
   void query_doesNotWaitForTheWritesOfItsKey() {
     // The read-check of the write gets no answer, and holds the key's write queue meanwhile.
     boolean[] isLost = {true};
-    cluster.network.setWeather(
-        (from, to, message, fairNanos) ->
-            new VirtualNetwork.Passage(
-                isLost[0] && message instanceof ReadMessages.CheckPack
-                    ? List.of()
-                    : List.of(fairNanos),
-                false));
+    cluster.network.setWeather((from, to, message, fairNanos) ->
+        new VirtualNetwork.Passage(
+            isLost[0] && message instanceof ReadMessages.CheckPack ? List.of() : List.of(fairNanos),
+            false));
     List<Result<byte[]>> written = new ArrayList<>();
     nodes
         .get(0)

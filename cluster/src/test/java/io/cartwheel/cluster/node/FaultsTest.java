@@ -336,35 +336,32 @@ class FaultsTest {
     void verify() {
       assertEquals(0, open, "requests without an answer");
       for (int at = 0; at < cluster.size(); at++) {
-        inCart.forEach(
-            (key, items) -> {
-              TreeSet<String> found = new TreeSet<>();
-              read(key).forEach(value -> found.addAll(List.of(value.split(","))));
-              TreeSet<String> lost = new TreeSet<>(items);
-              lost.removeAll(found);
-              assertTrue(lost.isEmpty(), () -> key + " lost " + lost + dump());
-            });
-        appended.forEach(
-            (key, items) -> {
-              List<String> values = read(key);
-              for (String item : items) {
-                assertTrue(
-                    values.stream().anyMatch(v -> v.contains(item)),
-                    () -> key + " lost " + item + ": " + values + dump());
-              }
-              for (String value : values) {
-                List<String> parts = List.of(value.split("]"));
-                assertEquals(
-                    parts.size(), new TreeSet<>(parts).size(), () -> "twice: " + value + dump());
-              }
-            });
-        candidates.forEach(
-            (key, values) -> {
-              List<String> found = read(key);
-              assertTrue(
-                  !acknowledged.contains(key) || found.stream().anyMatch(values::contains),
-                  () -> key + " is " + found + ", none of " + values + dump());
-            });
+        inCart.forEach((key, items) -> {
+          TreeSet<String> found = new TreeSet<>();
+          read(key).forEach(value -> found.addAll(List.of(value.split(","))));
+          TreeSet<String> lost = new TreeSet<>(items);
+          lost.removeAll(found);
+          assertTrue(lost.isEmpty(), () -> key + " lost " + lost + dump());
+        });
+        appended.forEach((key, items) -> {
+          List<String> values = read(key);
+          for (String item : items) {
+            assertTrue(
+                values.stream().anyMatch(v -> v.contains(item)),
+                () -> key + " lost " + item + ": " + values + dump());
+          }
+          for (String value : values) {
+            List<String> parts = List.of(value.split("]"));
+            assertEquals(
+                parts.size(), new TreeSet<>(parts).size(), () -> "twice: " + value + dump());
+          }
+        });
+        candidates.forEach((key, values) -> {
+          List<String> found = read(key);
+          assertTrue(
+              !acknowledged.contains(key) || found.stream().anyMatch(values::contains),
+              () -> key + " is " + found + ", none of " + values + dump());
+        });
       }
       cluster.time.advanceMillis(3_000);
       for (int at = 0; at < cluster.size(); at++) {

@@ -47,9 +47,8 @@ class HintsFirstTest {
   private void comeBack() {
     String away = cluster.machine(AWAY).address();
     cluster.network.heal();
-    cluster.network.setWeather(
-        (from, to, message, delayNanos) ->
-            new VirtualNetwork.Passage(List.of(to.equals(away) ? DELAY_NANOS : delayNanos), false));
+    cluster.network.setWeather((from, to, message, delayNanos) ->
+        new VirtualNetwork.Passage(List.of(to.equals(away) ? DELAY_NANOS : delayNanos), false));
     cluster.await(cluster::allSeeEachOther, "connections");
   }
 

@@ -149,9 +149,8 @@ class ImpairedNodeTest {
       cluster.awaitLasting(
           () ->
               healthy.stream()
-                  .allMatch(
-                      machine ->
-                          cluster.call(machine.node.ring().hints()::held, "hints").isEmpty()),
+                  .allMatch(machine ->
+                      cluster.call(machine.node.ring().hints()::held, "hints").isEmpty()),
           "delivery of all hints");
     }
   }

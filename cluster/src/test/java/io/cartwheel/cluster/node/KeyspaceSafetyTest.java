@@ -141,14 +141,12 @@ class KeyspaceSafetyTest {
     cluster.network.cut(cluster.machine(0).address(), cluster.machine(2).address());
     cluster.time.advanceMillis(3_000);
     Map<Integer, String> refusals = new TreeMap<>();
-    cluster.network.setWeather(
-        (from, to, message, nanos) -> {
-          boolean isSlow = message instanceof Control.TellKeyspaces;
-          boolean isSecond = from.equals(cluster.machine(2).address());
-          long millis =
-              !isSlow || from.equals(cluster.machine(1).address()) ? 0 : isSecond ? 900 : 600;
-          return new VirtualNetwork.Passage(List.of(nanos + millis * 1_000_000), isSlow);
-        });
+    cluster.network.setWeather((from, to, message, nanos) -> {
+      boolean isSlow = message instanceof Control.TellKeyspaces;
+      boolean isSecond = from.equals(cluster.machine(2).address());
+      long millis = !isSlow || from.equals(cluster.machine(1).address()) ? 0 : isSecond ? 900 : 600;
+      return new VirtualNetwork.Passage(List.of(nanos + millis * 1_000_000), isSlow);
+    });
 
     for (int at : List.of(0, 2)) {
       admin(at)
@@ -162,10 +160,9 @@ class KeyspaceSafetyTest {
     awaitDone();
 
     assertTrue(refusals.containsValue(null), refusals::toString);
-    refusals.forEach(
-        (at, refusal) ->
-            assertEquals(
-                refusal == null, policy(1, "" + at).defaultTtlMillis() > 0, refusals::toString));
+    refusals.forEach((at, refusal) ->
+        assertEquals(
+            refusal == null, policy(1, "" + at).defaultTtlMillis() > 0, refusals::toString));
   }
 
   /** The stored keyspaces still have the prefix, because its settings were each node's own. */

@@ -99,13 +99,12 @@ class LoneElementsTest {
   /** The last owner gets the second of two writes, and nothing that would bring it the first. */
   private void leaveAGap() {
     ElementId first = ElementId.of(KEY, ElementKind.MEMBER.stored(new byte[] {1}));
-    cluster.network.setWeather(
-        (from, to, message, delayNanos) -> {
-          boolean isLost =
-              to.equals(nodes.get(2).address())
-                  && (message instanceof ReadMessages.RowRead || brings(message, first));
-          return new VirtualNetwork.Passage(isLost ? List.of() : List.of(delayNanos), false);
-        });
+    cluster.network.setWeather((from, to, message, delayNanos) -> {
+      boolean isLost =
+          to.equals(nodes.get(2).address())
+              && (message instanceof ReadMessages.RowRead || brings(message, first));
+      return new VirtualNetwork.Passage(isLost ? List.of() : List.of(delayNanos), false);
+    });
     add(1);
     add(2);
   }

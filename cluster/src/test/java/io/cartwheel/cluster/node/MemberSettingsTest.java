@@ -35,14 +35,13 @@ class MemberSettingsTest {
     cluster.awaitLasting(
         () ->
             IntStream.range(0, cluster.size())
-                .mapToObj(
-                    i ->
-                        cluster
-                            .machine(i)
-                            .metrics
-                            .getGauges()
-                            .get(NodeMetrics.SETTINGS_DIFFERING)
-                            .getValue())
+                .mapToObj(i ->
+                    cluster
+                        .machine(i)
+                        .metrics
+                        .getGauges()
+                        .get(NodeMetrics.SETTINGS_DIFFERING)
+                        .getValue())
                 .toList()
                 .equals(List.of(counts)),
         "differences " + List.of(counts));

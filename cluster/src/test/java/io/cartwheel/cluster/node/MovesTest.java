@@ -111,10 +111,9 @@ class MovesTest {
 
   private static List<SimulatedCluster.Machine> members(SimulatedCluster cluster) {
     return serving(cluster).stream()
-        .filter(
-            machine ->
-                machine.node.ring().members().stream()
-                    .anyMatch(peer -> peer.member().name().equals(machine.name())))
+        .filter(machine ->
+            machine.node.ring().members().stream()
+                .anyMatch(peer -> peer.member().name().equals(machine.name())))
         .toList();
   }
 

@@ -74,15 +74,13 @@ class NettyNodeTest {
     TestUpdate update = TestUpdates.set("x".repeat(100));
     Coordinator coordinator = cluster.nodes[0].coordinator();
     long ofSet =
-        allocatedBytes(
-            (i, done) ->
-                coordinator.write(
-                    WriteRequest.plain(List.of(keys[i % keys.length]), update, 0),
-                    result -> done.run()));
+        allocatedBytes((i, done) ->
+            coordinator.write(
+                WriteRequest.plain(List.of(keys[i % keys.length]), update, 0),
+                result -> done.run()));
     long ofGet =
-        allocatedBytes(
-            (i, done) ->
-                coordinator.get(new GetRequest(keys[i % keys.length], 0), result -> done.run()));
+        allocatedBytes((i, done) ->
+            coordinator.get(new GetRequest(keys[i % keys.length], 0), result -> done.run()));
     System.out.println("allocated: " + ofSet + " bytes for a SET, " + ofGet + " for a GET");
     assertTrue(ofSet < 8_000, ofSet + " bytes for a SET");
     assertTrue(ofGet < 2_500, ofGet + " bytes for a GET");

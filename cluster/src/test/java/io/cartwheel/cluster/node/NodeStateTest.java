@@ -53,14 +53,13 @@ class NodeStateTest {
         () ->
             running(cluster)
                 .map(machine -> machine.node.ring())
-                .allMatch(
-                    ring -> {
-                      KeyspaceAdmin.Status status = ring.admin().keyspaces().status();
-                      return status.matchesFile()
-                          && !status.change().isUnderWay()
-                          && ring.state().conditions().isEmpty()
-                          && ring.admin().snapshots().status().isFilled();
-                    }),
+                .allMatch(ring -> {
+                  KeyspaceAdmin.Status status = ring.admin().keyspaces().status();
+                  return status.matchesFile()
+                      && !status.change().isUnderWay()
+                      && ring.state().conditions().isEmpty()
+                      && ring.admin().snapshots().status().isFilled();
+                }),
         "health");
     return cluster;
   }
@@ -128,10 +127,9 @@ class NodeStateTest {
       cluster.machine(2).kill();
       cluster.machine(0).loseDisk();
       // Rows travel slowly, so that the refill outlasts a heartbeat.
-      cluster.network.setWeather(
-          (from, to, message, nanos) ->
-              new VirtualNetwork.Passage(
-                  List.of(message instanceof Control ? nanos : nanos + 100_000_000), false));
+      cluster.network.setWeather((from, to, message, nanos) ->
+          new VirtualNetwork.Passage(
+              List.of(message instanceof Control ? nanos : nanos + 100_000_000), false));
       cluster.machine(0).start();
       cluster.await(() -> state(cluster, 0).has(Condition.REFILLING), "refill");
       cluster.awaitLasting(() -> state(cluster, 0).has(Condition.WITHOUT_VOTE), "abstention");

@@ -88,21 +88,19 @@ abstract class OneCollection {
   void fill(int from, int to) {
     for (int next = from; next < to; next += 1_000) {
       int first = next;
-      write(
-          key -> {
-            IntStream.range(first, Math.min(to, first + 1_000))
-                .forEach(i -> fields(key).put(new Element(name(i), new byte[20])));
-          });
+      write(key -> {
+        IntStream.range(first, Math.min(to, first + 1_000))
+            .forEach(i -> fields(key).put(new Element(name(i), new byte[20])));
+      });
     }
   }
 
   void remove(int... fields) {
-    write(
-        key -> {
-          for (int field : fields) {
-            fields(key).remove(name(field));
-          }
-        });
+    write(key -> {
+      for (int field : fields) {
+        fields(key).remove(name(field));
+      }
+    });
   }
 
   long size(int node) {
@@ -162,11 +160,10 @@ abstract class OneCollection {
   /** Begins a write at the first owner, and does not wait for its answer. */
   void begin(Consumer<Draft> command) {
     TestUpdate update =
-        update(
-            key -> {
-              command.accept(key);
-              return 0;
-            });
+        update(key -> {
+          command.accept(key);
+          return 0;
+        });
     WriteRequest<byte[]> request =
         new WriteRequest<>(
             List.of(TestUpdates.key(KEY)), Kind.READ_MODIFY_WRITE, update, VersionVector.EMPTY, 0);

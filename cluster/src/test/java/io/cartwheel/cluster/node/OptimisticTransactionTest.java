@@ -96,13 +96,12 @@ class OptimisticTransactionTest extends TransactionCluster {
 
   /** From now on such messages are lost, with their batches. */
   private void lose(Predicate<Message> isLost) {
-    cluster.network.setWeather(
-        (from, to, message, delayNanos) -> {
-          List<Message> all =
-              message instanceof Message.Batch batch ? batch.messages() : List.of(message);
-          return new VirtualNetwork.Passage(
-              all.stream().anyMatch(isLost) ? List.of() : List.of(delayNanos), false);
-        });
+    cluster.network.setWeather((from, to, message, delayNanos) -> {
+      List<Message> all =
+          message instanceof Message.Batch batch ? batch.messages() : List.of(message);
+      return new VirtualNetwork.Passage(
+          all.stream().anyMatch(isLost) ? List.of() : List.of(delayNanos), false);
+    });
   }
 
   @Test

@@ -72,11 +72,10 @@ class PackStreamTest extends OneCollection {
 
   private void write(String name, Consumer<Draft> command) {
     var update =
-        update(
-            key -> {
-              command.accept(key);
-              return 0;
-            });
+        update(key -> {
+          command.accept(key);
+          return 0;
+        });
     assertNull(
         cluster.write(0, name, Kind.READ_MODIFY_WRITE, update, VersionVector.EMPTY).failure());
   }
@@ -132,10 +131,9 @@ class PackStreamTest extends OneCollection {
   @Test
   void writesDuringARefill_areMergedWithThePacks_andCostOneRecordEach() {
     startFilled(any -> {});
-    cluster.network.setWeather(
-        (from, to, message, nanos) ->
-            new VirtualNetwork.Passage(
-                List.of(message instanceof FetchedPage ? 100_000_000L : nanos), false));
+    cluster.network.setWeather((from, to, message, nanos) ->
+        new VirtualNetwork.Passage(
+            List.of(message instanceof FetchedPage ? 100_000_000L : nanos), false));
     Machine emptied = loseDisk();
     cluster.await(() -> packs > 0, "the first page");
 

@@ -63,14 +63,13 @@ class PackSwapTest extends OneCollection {
   void writeThatUsesNoElements_isSwappedToo() {
     startFilled(3);
 
-    assertSwapped(
-        () ->
-            cluster.write(
-                nodes.get(0).index,
-                KEY,
-                ForwardMessages.Write.Kind.READ_MODIFY_WRITE,
-                TestUpdates.delete(),
-                VersionVector.EMPTY));
+    assertSwapped(() ->
+        cluster.write(
+            nodes.get(0).index,
+            KEY,
+            ForwardMessages.Write.Kind.READ_MODIFY_WRITE,
+            TestUpdates.delete(),
+            VersionVector.EMPTY));
 
     assertFalse(holds(2, 0));
   }
@@ -125,11 +124,10 @@ class PackSwapTest extends OneCollection {
   void writesThatBeginTogether_areOneSwap() {
     startFilled(3);
 
-    assertSwapped(
-        () -> {
-          IntStream.range(7, 17).forEach(field -> begin(key -> put(key, field)));
-          begin(key -> fields(key).remove(name(0)));
-        });
+    assertSwapped(() -> {
+      IntStream.range(7, 17).forEach(field -> begin(key -> put(key, field)));
+      begin(key -> fields(key).remove(name(0)));
+    });
 
     assertTrue(holds(2, 7) && !holds(2, 0));
   }
@@ -310,14 +308,10 @@ class PackSwapTest extends OneCollection {
     machine
         .loops
         .get(0)
-        .execute(
-            () ->
-                NodeProbe.rows(machine.node, 0)
-                    .update(
-                        List.of(id),
-                        rows -> List.of(StoredRow.ABSENT),
-                        Durability.BUFFERED,
-                        () -> {}));
+        .execute(() ->
+            NodeProbe.rows(machine.node, 0)
+                .update(
+                    List.of(id), rows -> List.of(StoredRow.ABSENT), Durability.BUFFERED, () -> {}));
     cluster.time.advanceMillis(20);
   }
 

@@ -28,13 +28,12 @@ class PackedCollectionsTest extends OneCollection {
   void everyKind_isOneRecordUpToTheLimit_alsoAfterARestart() {
     start(1);
     for (ElementKind kind : ElementKind.values()) {
-      write(
-          key -> {
-            key.delete();
-            for (int i = 0; i < LIMIT; i++) {
-              key.elements(kind).put(new Element(name(i), new byte[20]));
-            }
-          });
+      write(key -> {
+        key.delete();
+        for (int i = 0; i < LIMIT; i++) {
+          key.elements(kind).put(new Element(name(i), new byte[20]));
+        }
+      });
       assertPacked(0);
 
       restart(0, Pack.Limits.DEFAULTS);

@@ -128,15 +128,14 @@ class PageJournalTest extends OneCollection {
     for (int i = 0; i < writes; i++) {
       int[] added = random.ints(13, 0, 3 * FIELDS / 2).toArray();
       int[] removed = random.ints(7, 0, 3 * FIELDS / 2).toArray();
-      write(
-          key -> {
-            for (int field : added) {
-              key.elements(ElementKind.FIELD).put(new Element(name(field), new byte[1]));
-            }
-            for (int field : removed) {
-              key.elements(ElementKind.FIELD).remove(name(field));
-            }
-          });
+      write(key -> {
+        for (int field : added) {
+          key.elements(ElementKind.FIELD).put(new Element(name(field), new byte[1]));
+        }
+        for (int field : removed) {
+          key.elements(ElementKind.FIELD).remove(name(field));
+        }
+      });
       Arrays.stream(added).forEach(expected::add);
       Arrays.stream(removed).forEach(expected::remove);
     }

@@ -35,10 +35,9 @@ final class PolicyModel {
 
   Name sourceOf(Name key) {
     return keyspaces.keySet().stream()
-        .filter(
-            name ->
-                key.text.startsWith(name.text)
-                    && (name.database == key.database || name.database == Database.ALL))
+        .filter(name ->
+            key.text.startsWith(name.text)
+                && (name.database == key.database || name.database == Database.ALL))
         .max(
             Comparator.comparingInt((Name name) -> name.text.length())
                 .thenComparing(name -> name.database != Database.ALL))
@@ -55,11 +54,9 @@ final class PolicyModel {
     next.keyspaces.put(name, edited(name, name, named));
     boolean altersOnlyNamed =
         KEYS.stream()
-            .allMatch(
-                key ->
-                    next.of(key)
-                        .equals(
-                            next.sourceOf(key).equals(name) ? edited(key, name, named) : of(key)));
+            .allMatch(key ->
+                next.of(key)
+                    .equals(next.sourceOf(key).equals(name) ? edited(key, name, named) : of(key)));
     return altersOnlyNamed && isValid(next.of(name)) ? next : null;
   }
 
@@ -106,10 +103,9 @@ final class PolicyModel {
 
   boolean needsAllMembersSince(PolicyModel earlier) {
     return KEYS.stream()
-        .anyMatch(
-            key ->
-                !quorums(of(key)).equals(quorums(earlier.of(key)))
-                    || level(of(key)) > level(earlier.of(key)));
+        .anyMatch(key ->
+            !quorums(of(key)).equals(quorums(earlier.of(key)))
+                || level(of(key)) > level(earlier.of(key)));
   }
 
   private static Map<String, String> impliedBy(String level) {

@@ -17,13 +17,11 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public record ProgressOracle(List<Node> healthy, Node victim) {
   public @Nullable String undeliveredHint() {
-    return first(
-        holder ->
-            first(
-                target ->
-                    holdsHints(holder, target)
-                        ? nameOf(holder) + " holds hints for " + nameOf(target)
-                        : null));
+    return first(holder ->
+        first(target ->
+            holdsHints(holder, target)
+                ? nameOf(holder) + " holds hints for " + nameOf(target)
+                : null));
   }
 
   public @Nullable String difference() {
@@ -37,11 +35,10 @@ public record ProgressOracle(List<Node> healthy, Node victim) {
 
   /** Every node that cannot deliver its hints to the victim must say so. */
   public @Nullable String unreportedHints() {
-    return first(
-        node ->
-            holdsHints(node, victim) && !blames(node, Condition.HINTS_WAITING, victim)
-                ? nameOf(node) + " keeps its hints, with the state " + stateOf(node).byCode()
-                : null);
+    return first(node ->
+        holdsHints(node, victim) && !blames(node, Condition.HINTS_WAITING, victim)
+            ? nameOf(node) + " keeps its hints, with the state " + stateOf(node).byCode()
+            : null);
   }
 
   /** Where a single link is broken, it is enough that one of its ends names the other. */

@@ -217,9 +217,8 @@ class ReapClusterTest {
   @Test
   void aMergeThatComesWhenItsTombstoneHasGone_bringsNothingBack() {
     long lateMillis = GRACE_MILLIS + SOON_MILLIS;
-    cluster.network.setWeather(
-        (from, to, message, fairNanos) ->
-            new VirtualNetwork.Passage(List.of(fairNanos, lateMillis * 1_000_000), true));
+    cluster.network.setWeather((from, to, message, fairNanos) ->
+        new VirtualNetwork.Passage(List.of(fairNanos, lateMillis * 1_000_000), true));
     cluster.set(0, "k", "v");
     cluster.network.setWeather(VirtualNetwork.Weather.FAIR);
     delete(1, "k");

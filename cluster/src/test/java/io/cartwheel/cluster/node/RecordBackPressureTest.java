@@ -70,16 +70,15 @@ class RecordBackPressureTest extends TransactionCluster {
     startWithRoomFor(8, 100_000);
     Map<RequestId, Long> dueNanos = new HashMap<>();
     // The first record fills its witnesses' shared budgets for good. Each other one takes a second.
-    lose(
-        (from, to, message) -> {
-          RequestId id =
-              message instanceof Apply one
-                  ? one.attemptId()
-                  : message instanceof ApplyAll all ? all.attemptId() : null;
-          long now = cluster.time.monotonicNanos();
-          long due = dueNanos.isEmpty() ? Long.MAX_VALUE : now + 1_000_000_000;
-          return id != null && now < dueNanos.computeIfAbsent(id, any -> due);
-        });
+    lose((from, to, message) -> {
+      RequestId id =
+          message instanceof Apply one
+              ? one.attemptId()
+              : message instanceof ApplyAll all ? all.attemptId() : null;
+      long now = cluster.time.monotonicNanos();
+      long due = dueNanos.isEmpty() ? Long.MAX_VALUE : now + 1_000_000_000;
+      return id != null && now < dueNanos.computeIfAbsent(id, any -> due);
+    });
     await(begin(0, large("undelivered:", 8)));
     int clients = 6;
     for (int client = 0; client < clients; client++) {
@@ -152,14 +151,13 @@ class RecordBackPressureTest extends TransactionCluster {
     nodes.get(1).kill();
     cluster.time.advanceMillis(100);
     List<Apply> refused = new ArrayList<>();
-    lose(
-        (from, to, message) -> {
-          if (message instanceof Apply apply && nodes.indexOf(to) > 2 && apply.hintFor() != null) {
-            cluster.network.inject(to.address(), from.address(), new Overloaded(apply.id()));
-            return refused.add(apply);
-          }
-          return false;
-        });
+    lose((from, to, message) -> {
+      if (message instanceof Apply apply && nodes.indexOf(to) > 2 && apply.hintFor() != null) {
+        cluster.network.inject(to.address(), from.address(), new Overloaded(apply.id()));
+        return refused.add(apply);
+      }
+      return false;
+    });
     List<Result<List<String>>> answer = begin(nodes.get(2).index, multi(push("a", "t")));
     cluster.await(() -> !refused.isEmpty(), "refusal of a fallback");
 

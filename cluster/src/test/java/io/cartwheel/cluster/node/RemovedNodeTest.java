@@ -60,11 +60,10 @@ class RemovedNodeTest {
       SimulatedCluster.Machine removed = cluster.machine(3);
       removed.kill();
       removed.loseDisk();
-      cluster.network.setWeather(
-          (from, to, message, delay) -> {
-            boolean isLost = to.equals(removed.address()) && message instanceof Control.TellTable;
-            return new VirtualNetwork.Passage(isLost ? List.of() : List.of(delay), false);
-          });
+      cluster.network.setWeather((from, to, message, delay) -> {
+        boolean isLost = to.equals(removed.address()) && message instanceof Control.TellTable;
+        return new VirtualNetwork.Passage(isLost ? List.of() : List.of(delay), false);
+      });
       removed.start();
       cluster.time.advanceMillis(2_000);
       RingAdmin admin = survivor.node.ring().admin();

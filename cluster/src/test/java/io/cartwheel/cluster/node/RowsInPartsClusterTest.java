@@ -115,10 +115,8 @@ class RowsInPartsClusterTest {
       }
       cluster.repair = cluster.repair.withPageBytes(256 << 10);
       IntStream.range(0, 3)
-          .forEach(
-              i ->
-                  cluster.machine(i).build =
-                      new VersionRange(DataFormat.SUPPORTED.oldest(), version));
+          .forEach(i ->
+              cluster.machine(i).build = new VersionRange(DataFormat.SUPPORTED.oldest(), version));
       List<Message> comparisons = new ArrayList<>();
       cluster.onMessage =
           message -> {

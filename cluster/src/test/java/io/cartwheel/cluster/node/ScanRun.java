@@ -278,16 +278,15 @@ final class ScanRun implements AutoCloseable {
 
     private void check() {
       count(isVersion4 ? "walks at version 4" : "walks");
-      lives.forEach(
-          (key, life) -> {
-            if (!Database.contains(database, key) || life.deleted < begun) {
-              assertFalse(found.contains(key), () -> describe("returns", key, life));
-            } else if (life.created < begun
-                && life.deleting == NEVER
-                && new String(key.bytes(), UTF_8).startsWith(prefix)) {
-              assertTrue(found.contains(key), () -> describe("misses", key, life));
-            }
-          });
+      lives.forEach((key, life) -> {
+        if (!Database.contains(database, key) || life.deleted < begun) {
+          assertFalse(found.contains(key), () -> describe("returns", key, life));
+        } else if (life.created < begun
+            && life.deleting == NEVER
+            && new String(key.bytes(), UTF_8).startsWith(prefix)) {
+          assertTrue(found.contains(key), () -> describe("misses", key, life));
+        }
+      });
     }
 
     private String describe(String fault, Key key, Life life) {

@@ -121,13 +121,12 @@ final class Scenario implements AutoCloseable {
     for (String setting : Arrays.asList(words).subList(2, words.length)) {
       set(setting);
     }
-    cluster.network.setWeather(
-        (from, to, message, fairDelayNanos) ->
-            new VirtualNetwork.Passage(
-                lost.contains(message.getClass().getSimpleName() + " " + to)
-                    ? List.of()
-                    : List.of(DELAY_NANOS),
-                false));
+    cluster.network.setWeather((from, to, message, fairDelayNanos) ->
+        new VirtualNetwork.Passage(
+            lost.contains(message.getClass().getSimpleName() + " " + to)
+                ? List.of()
+                : List.of(DELAY_NANOS),
+            false));
     cluster.startAll();
     cluster.await(this::areAllCurrent, "current replicas");
     cluster.time.advanceMillis(SETTLING_MILLIS);

@@ -89,11 +89,10 @@ class SeveralKeysTest {
   /** Messages are numbered from now on, except heartbeats, and some are lost. */
   private void lose(IntPredicate isLost) {
     AtomicInteger sent = new AtomicInteger();
-    cluster.network.setWeather(
-        (from, to, message, delayNanos) -> {
-          boolean lost = !(message instanceof Control) && isLost.test(sent.getAndIncrement());
-          return new VirtualNetwork.Passage(lost ? List.of() : List.of(delayNanos), false);
-        });
+    cluster.network.setWeather((from, to, message, delayNanos) -> {
+      boolean lost = !(message instanceof Control) && isLost.test(sent.getAndIncrement());
+      return new VirtualNetwork.Passage(lost ? List.of() : List.of(delayNanos), false);
+    });
   }
 
   /** Looks at all disks after every event. */
@@ -200,13 +199,12 @@ class SeveralKeysTest {
     start(3);
     write(0, KEYS.subList(0, 1), TestUpdates.set("v"));
     // Its heartbeats are lost, so the coordinator does not know.
-    cluster.network.setWeather(
-        (from, to, message, delayNanos) ->
-            new VirtualNetwork.Passage(
-                message instanceof Control.Heartbeat beat && beat.diskLow()
-                    ? List.of()
-                    : List.of(delayNanos),
-                false));
+    cluster.network.setWeather((from, to, message, delayNanos) ->
+        new VirtualNetwork.Passage(
+            message instanceof Control.Heartbeat beat && beat.diskLow()
+                ? List.of()
+                : List.of(delayNanos),
+            false));
     lowOnSpace = nodes.get(2);
     cluster.await(
         () -> lowOnSpace.node.ring().members().stream().anyMatch(RingView.Peer::diskLow),
@@ -220,13 +218,12 @@ class SeveralKeysTest {
   }
 
   private void spreadReadsOfSecondOwner() {
-    cluster.network.setWeather(
-        (from, to, message, delayNanos) -> {
-          long place =
-              from.equals(nodes.get(1).address()) && message instanceof ReadMessages.ReadRow read
-                  ? KEYS.indexOf(read.entry().toString())
-                  : 0;
-          return new VirtualNetwork.Passage(List.of(delayNanos + place * 20_000_000), true);
-        });
+    cluster.network.setWeather((from, to, message, delayNanos) -> {
+      long place =
+          from.equals(nodes.get(1).address()) && message instanceof ReadMessages.ReadRow read
+              ? KEYS.indexOf(read.entry().toString())
+              : 0;
+      return new VirtualNetwork.Passage(List.of(delayNanos + place * 20_000_000), true);
+    });
   }
 }

@@ -50,11 +50,10 @@ class SharedDraftTest extends TransactionCluster {
     runTogether(
         Collections.nCopies(
             20,
-            onThread(
-                run -> {
-                  Stream.of(push("a", "x"), move("a", "b"), note).forEach(step -> call(run, step));
-                  run.commit("");
-                })));
+            onThread(run -> {
+              Stream.of(push("a", "x"), move("a", "b"), note).forEach(step -> call(run, step));
+              run.commit("");
+            })));
 
     assertEquals(1, threads);
     assertEquals(2, drafts.size());
@@ -132,15 +131,14 @@ class SharedDraftTest extends TransactionCluster {
 
     runTogether(
         List.of(
-            onThread(
-                run -> {
-                  for (int i = 0; i < 200; i++) {
-                    call(run, push("a", "x".repeat(valueBytes)));
-                    call(run, stepOn("a", drafts::add));
-                    sizes.add(run.sizeBytes());
-                  }
-                  run.commit("");
-                })));
+            onThread(run -> {
+              for (int i = 0; i < 200; i++) {
+                call(run, push("a", "x".repeat(valueBytes)));
+                call(run, stepOn("a", drafts::add));
+                sizes.add(run.sizeBytes());
+              }
+              run.commit("");
+            })));
 
     for (int i = 0; i < sizes.size(); i++) {
       assertTrue(sizes.get(i) > (i + 1L) * valueBytes, "after command " + i);

@@ -491,10 +491,8 @@ final class SimulatedCluster implements AutoCloseable {
     long running = machines.stream().filter(Machine::isRunning).count();
     return machines.stream()
         .filter(Machine::isRunning)
-        .allMatch(
-            m ->
-                m.node.ring().members().stream().filter(RingView.Peer::reachable).count()
-                    >= running);
+        .allMatch(m ->
+            m.node.ring().members().stream().filter(RingView.Peer::reachable).count() >= running);
   }
 
   void await(java.util.function.BooleanSupplier condition, String what) {

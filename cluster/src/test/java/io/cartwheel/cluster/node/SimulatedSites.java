@@ -91,10 +91,9 @@ final class SimulatedSites implements AutoCloseable {
     Keyspaces keyspaces =
         new Keyspaces(
             Stream.of("", "queue:")
-                .map(
-                    prefix ->
-                        new Keyspace(
-                            prefix, 3, 2, 2, Keyspace.Conflicts.NEWEST, 0, Keyspace.Fsync.EVERYSEC))
+                .map(prefix ->
+                    new Keyspace(
+                        prefix, 3, 2, 2, Keyspace.Conflicts.NEWEST, 0, Keyspace.Fsync.EVERYSEC))
                 .toList());
     SimulatedCluster site =
         new SimulatedCluster(

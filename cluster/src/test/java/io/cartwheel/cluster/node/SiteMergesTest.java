@@ -42,9 +42,8 @@ class SiteMergesTest extends TwoSites {
   }
 
   private void assertFields(String key, long count) {
-    sites.all.forEach(
-        site ->
-            assertEquals(count, (long) sites.show(site, key, hash -> fields(hash).size()), key));
+    sites.all.forEach(site ->
+        assertEquals(count, (long) sites.show(site, key, hash -> fields(hash).size()), key));
   }
 
   private void change(SimulatedCluster site, UnaryOperator<Keyspace> edit) {
@@ -199,11 +198,10 @@ class SiteMergesTest extends TwoSites {
     pass(5);
     sites.write(west, "k", renewField(60_000));
     pass(500);
-    sites.all.forEach(
-        site ->
-            assertEquals(
-                Sibling.NO_EXPIRY,
-                sites.show(site, "k", key -> fields(key).get(name(1))).expiryMillis()));
+    sites.all.forEach(site ->
+        assertEquals(
+            Sibling.NO_EXPIRY,
+            sites.show(site, "k", key -> fields(key).get(name(1))).expiryMillis()));
   }
 
   private long keyCount() {
@@ -256,13 +254,11 @@ class SiteMergesTest extends TwoSites {
   @ValueSource(ints = {1, 3})
   void readsAtOneSite_protectACachedKeyAtAll(int nodes) {
     link(nodes);
-    sites.all.forEach(
-        site ->
-            change(
-                site,
-                old ->
-                    old.with(
-                        KeyspaceOptions.DEFAULTS.with(Map.of(KeyspaceOptions.MAX_SIZE, "1mb")))));
+    sites.all.forEach(site ->
+        change(
+            site,
+            old ->
+                old.with(KeyspaceOptions.DEFAULTS.with(Map.of(KeyspaceOptions.MAX_SIZE, "1mb")))));
     east.set(0, "queue:hot", "v");
     for (int i = 0; i < 120; i++) {
       west.set(0, "queue:" + i, "x".repeat(20_000));

@@ -79,16 +79,14 @@ final class SitesLastingPhase {
 
   /** The load never stops, so progress may not depend on a quiet moment. */
   private void step() {
-    acknowledged.forEach(
-        (site, done) -> {
-          List<String> keys =
-              random.nextInt(4) == 0 ? List.of(newKey(), newKey()) : List.of(newKey());
-          sites.begin(
-              healthyNode(site),
-              keys,
-              SimulatedSites.increment(1),
-              result -> done.addAll(result.failure() == null ? keys : List.of()));
-        });
+    acknowledged.forEach((site, done) -> {
+      List<String> keys = random.nextInt(4) == 0 ? List.of(newKey(), newKey()) : List.of(newKey());
+      sites.begin(
+          healthyNode(site),
+          keys,
+          SimulatedSites.increment(1),
+          result -> done.addAll(result.failure() == null ? keys : List.of()));
+    });
     impaired.time.advanceMillis(STEP_MILLIS);
   }
 
@@ -146,11 +144,10 @@ final class SitesLastingPhase {
             confirmed -> {
               assertEquals(others, confirmed, "sites that " + site.siteName + " feeds");
               for (SimulatedCluster other : sites.all) {
-                keys.forEach(
-                    key ->
-                        assertTrue(
-                            isStored(other, key),
-                            key + " is confirmed, but missing at " + other.siteName));
+                keys.forEach(key ->
+                    assertTrue(
+                        isStored(other, key),
+                        key + " is confirmed, but missing at " + other.siteName));
               }
               isConfirmed.set(true);
             });

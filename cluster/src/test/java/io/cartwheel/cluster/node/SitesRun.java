@@ -230,10 +230,9 @@ final class SitesRun {
               for (String key : keys) {
                 long holders =
                     sites.all.stream()
-                        .filter(
-                            other ->
-                                other != site
-                                    && machines(other).anyMatch(node -> !node.row(key).isEmpty()))
+                        .filter(other ->
+                            other != site
+                                && machines(other).anyMatch(node -> !node.row(key).isEmpty()))
                         .count();
                 assertTrue(
                     holders >= confirmed,
@@ -264,11 +263,10 @@ final class SitesRun {
             assertFalse(
                 message instanceof SiteMessages.Ship ship
                     && ship.rows().stream()
-                        .anyMatch(
-                            row ->
-                                RowNews.hasValueBeside(row.row(), Row.EMPTY)
-                                    || (row.entry() instanceof Key
-                                        && CARTS.contains(TestUpdates.text(row.entry().key())))),
+                        .anyMatch(row ->
+                            RowNews.hasValueBeside(row.row(), Row.EMPTY)
+                                || (row.entry() instanceof Key
+                                    && CARTS.contains(TestUpdates.text(row.entry().key())))),
                 "reading sends rows");
     sites.all.forEach(this::checkContents);
     first.time.advanceMillis(500);
@@ -276,18 +274,16 @@ final class SitesRun {
 
   private boolean haveEqualRows() {
     return IntStream.range(0, sites.partitions)
-        .allMatch(
-            p ->
-                sites.all.stream()
-                        .flatMap(SimulatedSites::machines)
-                        .filter(
-                            node ->
-                                node.node.ring().ownership() != null
-                                    && node.node.ring().ownership().of(p).ownPlace() >= 0)
-                        .mapToLong(node -> NodeProbe.roots(node.node).root(p, 1))
-                        .distinct()
-                        .count()
-                    == 1);
+        .allMatch(p ->
+            sites.all.stream()
+                    .flatMap(SimulatedSites::machines)
+                    .filter(node ->
+                        node.node.ring().ownership() != null
+                            && node.node.ring().ownership().of(p).ownPlace() >= 0)
+                    .mapToLong(node -> NodeProbe.roots(node.node).root(p, 1))
+                    .distinct()
+                    .count()
+                == 1);
   }
 
   private void checkContents(SimulatedCluster site) {

@@ -109,13 +109,9 @@ class SliceReadsTest {
         .get(0)
         .loops
         .get(0)
-        .execute(
-            () ->
-                rows.update(
-                    List.of(TestUpdates.key(KEY)),
-                    now -> rolledBack,
-                    Durability.BUFFERED,
-                    () -> {}));
+        .execute(() ->
+            rows.update(
+                List.of(TestUpdates.key(KEY)), now -> rolledBack, Durability.BUFFERED, () -> {}));
     cluster.time.advanceMillis(5);
     assertArrayEquals(old, nodes.get(0).disk.get(NodeStore.ROWS, place));
 

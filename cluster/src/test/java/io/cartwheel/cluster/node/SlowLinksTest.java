@@ -49,11 +49,9 @@ class SlowLinksTest {
   private static void slow(SimulatedCluster cluster, int from, int to, long millis) {
     String sender = cluster.machine(from).address();
     String receiver = cluster.machine(to).address();
-    cluster.network.setWeather(
-        (a, b, message, fairNanos) ->
-            new VirtualNetwork.Passage(
-                List.of(a.equals(sender) && b.equals(receiver) ? millis * MILLI : fairNanos),
-                false));
+    cluster.network.setWeather((a, b, message, fairNanos) ->
+        new VirtualNetwork.Passage(
+            List.of(a.equals(sender) && b.equals(receiver) ? millis * MILLI : fairNanos), false));
   }
 
   private static void heal(SimulatedCluster cluster) {
@@ -144,17 +142,16 @@ class SlowLinksTest {
       int third = owners.get(2);
       cluster.set(first, "k", "before");
       cluster.time.advanceMillis(2);
-      cluster.network.setWeather(
-          (from, to, message, fairNanos) -> {
-            boolean fromSecond = from.equals(cluster.machine(second).address());
-            boolean fromFirst = from.equals(cluster.machine(first).address());
-            boolean toFirst = to.equals(cluster.machine(first).address());
-            boolean toThird = to.equals(cluster.machine(third).address());
-            // Both ways: an owner whose heartbeats arrive counts as busy, and is not passed over.
-            boolean isBetweenTheTwo = (fromSecond && toFirst) || (fromFirst && !toThird);
-            long slowMillis = isBetweenTheTwo ? 446 : fromFirst && toThird ? millis : 0;
-            return new VirtualNetwork.Passage(List.of(fairNanos + slowMillis * MILLI), false);
-          });
+      cluster.network.setWeather((from, to, message, fairNanos) -> {
+        boolean fromSecond = from.equals(cluster.machine(second).address());
+        boolean fromFirst = from.equals(cluster.machine(first).address());
+        boolean toFirst = to.equals(cluster.machine(first).address());
+        boolean toThird = to.equals(cluster.machine(third).address());
+        // Both ways: an owner whose heartbeats arrive counts as busy, and is not passed over.
+        boolean isBetweenTheTwo = (fromSecond && toFirst) || (fromFirst && !toThird);
+        long slowMillis = isBetweenTheTwo ? 446 : fromFirst && toThird ? millis : 0;
+        return new VirtualNetwork.Passage(List.of(fairNanos + slowMillis * MILLI), false);
+      });
       assertNull(cluster.set(second, "k", "first").failure());
       cluster.time.advanceMillis(52);
       assertNull(cluster.set(third, "k", "second").failure());

@@ -202,10 +202,9 @@ class StalledOwnersTest extends TransactionCluster {
     nodes.get(0).kill();
     cluster.time.advanceMillis(1_000);
     List<String> slow = List.of(nodes.get(1).address(), nodes.get(2).address());
-    cluster.network.setWeather(
-        (from, to, message, nanos) ->
-            new VirtualNetwork.Passage(
-                List.of(slow.contains(from) && slow.contains(to) ? 90_000_000 : nanos), false));
+    cluster.network.setWeather((from, to, message, nanos) ->
+        new VirtualNetwork.Passage(
+            List.of(slow.contains(from) && slow.contains(to) ? 90_000_000 : nanos), false));
 
     var deleted =
         cluster.write(at(1), "{a}missing", Kind.PLAIN, TestUpdates.delete(), VersionVector.EMPTY);

@@ -84,10 +84,9 @@ class StreamTest {
     awaitSync();
     cluster.time.advanceMillis(1_000);
     cluster.onMessage = this::count;
-    cluster.network.setWeather(
-        (from, to, message, nanos) ->
-            new VirtualNetwork.Passage(
-                List.of(message instanceof FetchedPage ? PAGE_DELAY_NANOS : nanos), false));
+    cluster.network.setWeather((from, to, message, nanos) ->
+        new VirtualNetwork.Passage(
+            List.of(message instanceof FetchedPage ? PAGE_DELAY_NANOS : nanos), false));
   }
 
   @AfterEach
@@ -139,15 +138,14 @@ class StreamTest {
     cluster.awaitLasting(
         () ->
             running()
-                .allMatch(
-                    at ->
-                        at.node.ring().ownership() != null
-                            && at.node
-                                .ring()
-                                .ownership()
-                                .all()
-                                .allMatch(o -> o.committed().equals(o.wanted()))
-                            && NodeProbe.freshness(at.node).areAllCurrent()),
+                .allMatch(at ->
+                    at.node.ring().ownership() != null
+                        && at.node
+                            .ring()
+                            .ownership()
+                            .all()
+                            .allMatch(o -> o.committed().equals(o.wanted()))
+                        && NodeProbe.freshness(at.node).areAllCurrent()),
         "sync");
   }
 
@@ -246,13 +244,12 @@ class StreamTest {
             .orElseThrow();
     cluster.time.advanceMillis(1_500);
     // Neither hints nor repair bring it, so only the stream can.
-    cluster.network.setWeather(
-        (from, to, message, nanos) -> {
-          boolean isRepair =
-              Wire.bringsRows(message) || message instanceof ExchangeMessages.CompareRows;
-          boolean isLost = isRepair && (to.equals(fresh.address()) || from.equals(fresh.address()));
-          return new VirtualNetwork.Passage(isLost ? List.of() : List.of(nanos), false);
-        });
+    cluster.network.setWeather((from, to, message, nanos) -> {
+      boolean isRepair =
+          Wire.bringsRows(message) || message instanceof ExchangeMessages.CompareRows;
+      boolean isLost = isRepair && (to.equals(fresh.address()) || from.equals(fresh.address()));
+      return new VirtualNetwork.Passage(isLost ? List.of() : List.of(nanos), false);
+    });
     assertNull(
         cluster.write(0, key, Kind.PLAIN, TestUpdates.delete(), VersionVector.EMPTY).failure());
 

@@ -169,10 +169,8 @@ class StringPatchesTest extends EditedStrings {
   @Test
   void doubledPatch_isAcknowledgedWithoutEffect() {
     start(3);
-    cluster.network.setWeather(
-        (from, to, message, nanos) ->
-            new Passage(
-                message instanceof Merge ? List.of(nanos, 9 * nanos) : List.of(nanos), true));
+    cluster.network.setWeather((from, to, message, nanos) ->
+        new Passage(message instanceof Merge ? List.of(nanos, 9 * nanos) : List.of(nanos), true));
     measure();
 
     edit(LENGTH, "appended");
@@ -266,11 +264,10 @@ class StringPatchesTest extends EditedStrings {
 
   /** As on a real link, where small messages pass the chunks of a large one. */
   private void delayWholeStringsTo(Machine node) {
-    cluster.network.setWeather(
-        (from, to, message, nanos) ->
-            to.equals(node.address()) && Wire.bytes(message).length > LENGTH
-                ? new Passage(List.of(50_000_000L), true)
-                : Weather.FAIR.passage(from, to, message, nanos));
+    cluster.network.setWeather((from, to, message, nanos) ->
+        to.equals(node.address()) && Wire.bytes(message).length > LENGTH
+            ? new Passage(List.of(50_000_000L), true)
+            : Weather.FAIR.passage(from, to, message, nanos));
   }
 
   private void measure() {
@@ -283,10 +280,8 @@ class StringPatchesTest extends EditedStrings {
     for (Machine node : nodes) {
       node.disk.onStored =
           batch ->
-              batch.forEach(
-                  one ->
-                      storedBytes +=
-                          one.key().length + (one.value() == null ? 0 : one.value().length));
+              batch.forEach(one ->
+                  storedBytes += one.key().length + (one.value() == null ? 0 : one.value().length));
     }
   }
 }

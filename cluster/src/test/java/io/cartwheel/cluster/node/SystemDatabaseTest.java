@@ -68,14 +68,10 @@ class SystemDatabaseTest {
     Map<String, List<String>> shown = new TreeMap<>();
     contents
         .entries()
-        .forEach(
-            (name, entry) ->
-                shown.put(
-                    name,
-                    entry.values().stream()
-                        .map(value -> new String(value, UTF_8))
-                        .sorted()
-                        .toList()));
+        .forEach((name, entry) ->
+            shown.put(
+                name,
+                entry.values().stream().map(value -> new String(value, UTF_8)).sorted().toList()));
     return shown;
   }
 
@@ -83,10 +79,9 @@ class SystemDatabaseTest {
     cluster.awaitLasting(
         () ->
             IntStream.range(0, cluster.size())
-                .allMatch(
-                    node ->
-                        !cluster.machine(node).isRunning()
-                            || shown(at(node).contents()).equals(expected)),
+                .allMatch(node ->
+                    !cluster.machine(node).isRunning()
+                        || shown(at(node).contents()).equals(expected)),
         "equal copies");
   }
 
@@ -94,12 +89,11 @@ class SystemDatabaseTest {
     SystemDatabase system = machine.node.system();
     cluster.call(
         done ->
-            system.listen(
-                () -> {
-                  if (system.isLoaded()) {
-                    done.accept(true);
-                  }
-                }),
+            system.listen(() -> {
+              if (system.isLoaded()) {
+                done.accept(true);
+              }
+            }),
         "load");
   }
 
@@ -365,18 +359,16 @@ class SystemDatabaseTest {
       List<String> put = List.copyOf(acknowledged);
       List<String> gone = List.copyOf(evicted);
       at(node)
-          .read(
-              result -> {
-                if (result.failure() == null) {
-                  answeredReads++;
-                  put.stream()
-                      .filter(acknowledged::contains)
-                      .forEach(
-                          name ->
-                              assertTrue(result.value().get(name) != null, name + " is missing"));
-                  gone.forEach(name -> assertNull(result.value().get(name), name + " is back"));
-                }
-              });
+          .read(result -> {
+            if (result.failure() == null) {
+              answeredReads++;
+              put.stream()
+                  .filter(acknowledged::contains)
+                  .forEach(
+                      name -> assertTrue(result.value().get(name) != null, name + " is missing"));
+              gone.forEach(name -> assertNull(result.value().get(name), name + " is back"));
+            }
+          });
     }
 
     private void recover() {

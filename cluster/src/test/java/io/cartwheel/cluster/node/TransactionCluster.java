@@ -151,14 +151,13 @@ abstract class TransactionCluster {
                         List.of(steps),
                         new ArrayList<>(),
                         results ->
-                            run.validate(
-                                () -> {
-                                  if (run.isAborted()) {
-                                    run.rollback(results);
-                                  } else {
-                                    runs.add(run);
-                                  }
-                                })),
+                            run.validate(() -> {
+                              if (run.isAborted()) {
+                                run.rollback(results);
+                              } else {
+                                runs.add(run);
+                              }
+                            })),
                 ValueNeed.ALL));
     cluster.await(() -> !runs.isEmpty(), "locks");
     return answer;
@@ -224,14 +223,13 @@ abstract class TransactionCluster {
 
   /** From now on such messages are lost, with those that travel in one batch with them. */
   void lose(Loss loss) {
-    cluster.network.setWeather(
-        (from, to, message, delayNanos) -> {
-          List<Message> all =
-              message instanceof Message.Batch batch ? batch.messages() : List.of(message);
-          boolean isLost =
-              all.stream().anyMatch(one -> loss.loses(machineAt(from), machineAt(to), one));
-          return new VirtualNetwork.Passage(isLost ? List.of() : List.of(delayNanos), false);
-        });
+    cluster.network.setWeather((from, to, message, delayNanos) -> {
+      List<Message> all =
+          message instanceof Message.Batch batch ? batch.messages() : List.of(message);
+      boolean isLost =
+          all.stream().anyMatch(one -> loss.loses(machineAt(from), machineAt(to), one));
+      return new VirtualNetwork.Passage(isLost ? List.of() : List.of(delayNanos), false);
+    });
   }
 
   private Machine machineAt(String address) {
@@ -284,12 +282,10 @@ abstract class TransactionCluster {
     cluster.awaitLasting(
         () ->
             running().stream()
-                .allMatch(
-                    machine ->
-                        NodeProbe.inFlight(machine.node) == 0
-                            && !hasRecord(machine)
-                            && machine.memory.usedBytes()
-                                == machine.memory.usedBytes(MemoryUse.HINTS)),
+                .allMatch(machine ->
+                    NodeProbe.inFlight(machine.node) == 0
+                        && !hasRecord(machine)
+                        && machine.memory.usedBytes() == machine.memory.usedBytes(MemoryUse.HINTS)),
         "quiet");
   }
 }

@@ -350,14 +350,13 @@ class TransactionExecutionTest extends TransactionCluster {
     Consumer<Draft> reader =
         key -> wasOnLoop.add(cluster.machine(0).loops.stream().anyMatch(FakeEventLoop::inLoop));
     Update<Boolean> command =
-        new LocalRead(
-            keys -> {
-              if (areDeclared) {
-                keys.drafts().forEach(reader);
-              } else {
-                keys.readUndeclared(many, reader);
-              }
-            });
+        new LocalRead(keys -> {
+          if (areDeclared) {
+            keys.drafts().forEach(reader);
+          } else {
+            keys.readUndeclared(many, reader);
+          }
+        });
     List<Result<Boolean>> answer = new ArrayList<>();
 
     cluster

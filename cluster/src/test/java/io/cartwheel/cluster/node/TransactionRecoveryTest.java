@@ -93,9 +93,8 @@ class TransactionRecoveryTest extends TransactionCluster {
     Machine witness = owner("a", 1);
     Machine coordinator = owner("a", 0);
     beginAndHold(executor.index, runs, push("a", "t"), push("b", "t"));
-    lose(
-        (from, to, message) ->
-            message instanceof StoreRecord ? to != witness : isDelivery(message));
+    lose((from, to, message) ->
+        message instanceof StoreRecord ? to != witness : isDelivery(message));
 
     runs.get(0).commit(List.of());
     cluster.await(() -> hasRecord(witness), "record");
@@ -183,13 +182,12 @@ class TransactionRecoveryTest extends TransactionCluster {
                         steps.subList(0, 1),
                         new ArrayList<>(),
                         first ->
-                            run.validate(
-                                () -> {
-                                  goOn.add(() -> TestLists.execute(run, steps, first, run::commit));
-                                  if (goOn.size() > 1) {
-                                    goOn.get(goOn.size() - 1).run();
-                                  }
-                                })),
+                            run.validate(() -> {
+                              goOn.add(() -> TestLists.execute(run, steps, first, run::commit));
+                              if (goOn.size() > 1) {
+                                goOn.get(goOn.size() - 1).run();
+                              }
+                            })),
                 ValueNeed.ALL));
     cluster.await(() -> !goOn.isEmpty(), "first read");
     cluster.silence(executor.index);
@@ -208,13 +206,12 @@ class TransactionRecoveryTest extends TransactionCluster {
     Machine executor = owner("a", 2);
     List<Result<List<String>>> answer = beginAndHold(executor.index, runs, push("a", "t"));
     List<Message> unlocks = new ArrayList<>();
-    lose(
-        (from, to, message) -> {
-          if (from == executor && isDelivery(message)) {
-            unlocks.add(message);
-          }
-          return message instanceof Verdict && to == executor;
-        });
+    lose((from, to, message) -> {
+      if (from == executor && isDelivery(message)) {
+        unlocks.add(message);
+      }
+      return message instanceof Verdict && to == executor;
+    });
 
     runs.get(0).commit(List.of());
     cluster.time.advanceMillis(1_500);
@@ -236,10 +233,8 @@ class TransactionRecoveryTest extends TransactionCluster {
     List<NodeName> order = cluster.machine(0).node.ring().ownership().of(0).preferenceList();
     // A node's first witness follows it in this list.
     String key =
-        keyWhere(
-            name ->
-                order.indexOf(owner(name, 4).name())
-                    == (order.indexOf(owner(name, 3).name()) + 1) % 5);
+        keyWhere(name ->
+            order.indexOf(owner(name, 4).name()) == (order.indexOf(owner(name, 3).name()) + 1) % 5);
     List<Machine> nodes = cluster.preferenceList(key);
     Machine coordinator = nodes.get(0);
     Machine witness = nodes.get(4);
@@ -291,16 +286,15 @@ class TransactionRecoveryTest extends TransactionCluster {
     start(5);
     List<Machine> owners = cluster.preferenceList("a").subList(0, 3);
     List<Message> atFallbacks = new ArrayList<>();
-    lose(
-        (from, to, message) -> {
-          boolean isLock =
-              message instanceof BulkMessages.LockAll
-                  || (message instanceof Lock lock && lock.isForReplica());
-          if (isLock && !owners.contains(to)) {
-            atFallbacks.add(message);
-          }
-          return isLock && owners.contains(to);
-        });
+    lose((from, to, message) -> {
+      boolean isLock =
+          message instanceof BulkMessages.LockAll
+              || (message instanceof Lock lock && lock.isForReplica());
+      if (isLock && !owners.contains(to)) {
+        atFallbacks.add(message);
+      }
+      return isLock && owners.contains(to);
+    });
 
     List<Result<List<String>>> answer = begin(0, multi(push("a", "t")));
     cluster.time.advanceMillis(1_000);
@@ -317,9 +311,8 @@ class TransactionRecoveryTest extends TransactionCluster {
     Machine coordinator = owner("a", 0);
     Machine executor = owner("a", 4);
     List<Lock> lost = new ArrayList<>();
-    lose(
-        (from, to, message) ->
-            message instanceof Lock lock && lock.isForReplica() && lost.add(lock));
+    lose((from, to, message) ->
+        message instanceof Lock lock && lock.isForReplica() && lost.add(lock));
     List<Result<List<String>>> answer = begin(executor.index, multi(push("a", "t")));
     cluster.await(() -> !lost.isEmpty(), "request for a replica's lock");
 

@@ -51,9 +51,8 @@ class TransactionRingChangeTest extends TransactionCluster {
     joinTwoNodes();
     cluster.time.advanceMillis(6_000);
 
-    lockedAt.forEach(
-        (key, holders) ->
-            assertTrue(cluster.preferenceList(key).subList(0, 3).containsAll(holders), key));
+    lockedAt.forEach((key, holders) ->
+        assertTrue(cluster.preferenceList(key).subList(0, 3).containsAll(holders), key));
     runs.get(0).commit(List.of());
     valueOf(answer);
     cluster.awaitLasting(
@@ -155,22 +154,20 @@ class TransactionRingChangeTest extends TransactionCluster {
     Message news =
         new Control.TellRing(ring.clusterId(), List.of(), new TreeMap<>(Map.of(partition, later)));
     Set<Integer> coordinators = new TreeSet<>();
-    cluster.network.observe(
-        (from, to, message, arrives) -> {
-          for (Message part :
-              message instanceof Message.Batch all ? all.messages() : List.of(message)) {
-            if (part instanceof Lock lock && !lock.isForReplica()) {
-              coordinators.add(places.stream().map(Machine::name).toList().indexOf(to));
-            }
-          }
-        });
+    cluster.network.observe((from, to, message, arrives) -> {
+      for (Message part :
+          message instanceof Message.Batch all ? all.messages() : List.of(message)) {
+        if (part instanceof Lock lock && !lock.isForReplica()) {
+          coordinators.add(places.stream().map(Machine::name).toList().indexOf(to));
+        }
+      }
+    });
 
     long gossipResumes = cluster.time.monotonicNanos() + 10_000_000;
-    cluster.network.setWeather(
-        (from, to, message, delay) ->
-            message instanceof Control.TellRing && cluster.time.monotonicNanos() < gossipResumes
-                ? new Passage(List.of(), false)
-                : Weather.FAIR.passage(from, to, message, delay));
+    cluster.network.setWeather((from, to, message, delay) ->
+        message instanceof Control.TellRing && cluster.time.monotonicNanos() < gossipResumes
+            ? new Passage(List.of(), false)
+            : Weather.FAIR.passage(from, to, message, delay));
     for (int place : informed) {
       Machine told = places.get(place);
       cluster.network.inject(places.get((place + 1) % 4).address(), told.address(), news);

@@ -101,23 +101,21 @@ class WitnessMergeTest extends TransactionCluster {
     cluster.set(owner("later", 0).index, "later", "old");
     cluster.await(() -> stalled.count("storage.stalled") > 0, "stall");
     List<Message> toStalled = new ArrayList<>();
-    cluster.network.setWeather(
-        (from, to, message, drawnNanos) -> {
-          if (to.equals(stalled.address())) {
-            toStalled.add(message);
-          }
-          return after(from.equals(stalled.address()) ? 2 * ONE_WAY_NANOS : ONE_WAY_NANOS);
-        });
+    cluster.network.setWeather((from, to, message, drawnNanos) -> {
+      if (to.equals(stalled.address())) {
+        toStalled.add(message);
+      }
+      return after(from.equals(stalled.address()) ? 2 * ONE_WAY_NANOS : ONE_WAY_NANOS);
+    });
 
     run(owner("later", 0).index, set("later", "new"));
     cluster.time.advanceMillis(20);
 
     assertTrue(
         toStalled.stream()
-            .anyMatch(
-                m ->
-                    m instanceof Apply apply
-                        && apply.slice().rows().get(0).entry().equals(TestUpdates.key("later"))));
+            .anyMatch(m ->
+                m instanceof Apply apply
+                    && apply.slice().rows().get(0).entry().equals(TestUpdates.key("later"))));
     stalled.disk.stalls = false;
     awaitQuiet();
   }
@@ -140,11 +138,10 @@ class WitnessMergeTest extends TransactionCluster {
   void executorDiesWhenOneWitnessHasMerged_theOthersGetTheRowsFromItsRecord() {
     start(3);
     Machine witness = cluster.machine(1);
-    lose(
-        (from, to, message) ->
-            message instanceof StoreRecord
-                ? to != witness
-                : from == witness && message instanceof Message.Reply && hasRecord(witness));
+    lose((from, to, message) ->
+        message instanceof StoreRecord
+            ? to != witness
+            : from == witness && message instanceof Message.Reply && hasRecord(witness));
     List<Result<List<String>>> answer = begin(0, multi(pushToAll()));
     cluster.await(() -> keysAt(witness) == KEYS.size(), "rows");
 

@@ -30,11 +30,9 @@ class ZonesTest {
         cluster.machine(i).rack = "zone-" + i / 2;
         zones.put(cluster.machine(i).address(), i / 2);
       }
-      cluster.network.setWeather(
-          (from, to, message, nanos) ->
-              new VirtualNetwork.Passage(
-                  List.of(nanos + (zones.get(from).equals(zones.get(to)) ? 0 : 10_000_000)),
-                  false));
+      cluster.network.setWeather((from, to, message, nanos) ->
+          new VirtualNetwork.Passage(
+              List.of(nanos + (zones.get(from).equals(zones.get(to)) ? 0 : 10_000_000)), false));
       cluster.startAll();
       cluster.time.advanceMillis(2_000);
       List<Result<byte[]>> results = new ArrayList<>();

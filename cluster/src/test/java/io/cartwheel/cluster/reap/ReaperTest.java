@@ -191,10 +191,9 @@ class ReaperTest {
 
   @Test
   void whoIsAskedByAnotherTable_confirmsNothing() {
-    shard.loop.execute(
-        () ->
-            reaper.onMessage(
-                B, new ConfirmDead(1, 0, EPOCH + 1, List.of(new KeyedRow(key("k"), deadRow())))));
+    shard.loop.execute(() ->
+        reaper.onMessage(
+            B, new ConfirmDead(1, 0, EPOCH + 1, List.of(new KeyedRow(key("k"), deadRow())))));
     shard.time.advanceMillis(20);
     assertTrue(shard.onDisk(key("k")).isAbsent());
     assertTrue(sent(DeadConfirmed.class).stream().allMatch(m -> m.entries().isEmpty()));

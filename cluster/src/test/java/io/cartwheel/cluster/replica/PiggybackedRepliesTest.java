@@ -41,17 +41,16 @@ class PiggybackedRepliesTest {
 
   @BeforeEach
   void forwardAWrite() {
-    shard.loop.execute(
-        () -> {
-          long id =
-              floor
-                  .calls()
-                  .ask(
-                      PEER,
-                      call -> new MergeMessages.Sync(call, 0, EPOCH),
-                      (from, answer) -> answers.add(answer));
-          reply = new Forwarded(id, Forwarded.Outcome.DONE, new byte[1], 2, 2, 0);
-        });
+    shard.loop.execute(() -> {
+      long id =
+          floor
+              .calls()
+              .ask(
+                  PEER,
+                  call -> new MergeMessages.Sync(call, 0, EPOCH),
+                  (from, answer) -> answers.add(answer));
+      reply = new Forwarded(id, Forwarded.Outcome.DONE, new byte[1], 2, 2, 0);
+    });
     shard.time.settle();
     sent.clear();
   }
@@ -59,12 +58,11 @@ class PiggybackedRepliesTest {
   @Test
   void reply_isDelivered_afterTheCommitOfItsRows() {
     freshness.current = true;
-    shard.loop.execute(
-        () -> {
-          replica.onMessage(PEER, merge(EPOCH, shard.foreign("new")));
-          assertEquals(List.of(), answers);
-          assertEquals(List.of(), sent);
-        });
+    shard.loop.execute(() -> {
+      replica.onMessage(PEER, merge(EPOCH, shard.foreign("new")));
+      assertEquals(List.of(), answers);
+      assertEquals(List.of(), sent);
+    });
     shard.time.advanceMillis(10);
     assertEquals(List.of(reply), answers);
     assertEquals(

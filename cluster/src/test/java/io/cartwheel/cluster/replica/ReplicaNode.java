@@ -152,11 +152,10 @@ final class ReplicaNode {
     Hints hints = service.hints(shardOf(key));
     loops
         .get(shardOf(key))
-        .execute(
-            () ->
-                service
-                    .rows(shardOf(key))
-                    .read(key, stored -> assertTrue(hints.add(target, key, stored.row()))));
+        .execute(() ->
+            service
+                .rows(shardOf(key))
+                .read(key, stored -> assertTrue(hints.add(target, key, stored.row()))));
     time.advanceMillis(100);
   }
 

@@ -133,19 +133,10 @@ class ReplicaShardTest {
   void merge_thatPassedThisNodeOver_makesItNotCurrent() {
     freshness.current = true;
     run(() -> merge(shard.foreign("v")));
-    run(
-        () ->
-            ask(
-                new Merge(
-                    2,
-                    0,
-                    EPOCH,
-                    key("k"),
-                    shard.foreign("w"),
-                    shard.clock.now(),
-                    true,
-                    null,
-                    false)));
+    run(() ->
+        ask(
+            new Merge(
+                2, 0, EPOCH, key("k"), shard.foreign("w"), shard.clock.now(), true, null, false)));
 
     assertTrue(((Merged) replies.get(0)).current());
     assertFalse(((Merged) replies.get(1)).current());
@@ -174,19 +165,18 @@ class ReplicaShardTest {
   void merge_underAForeignPartitionIsNotExecuted() {
     ring.table = new PartitionTable(List.of(entry(EPOCH, SELF), entry(EPOCH, SELF)));
     int wrong = 1 - key("k").partition(2);
-    run(
-        () ->
-            ask(
-                new Merge(
-                    1,
-                    wrong,
-                    EPOCH,
-                    key("k"),
-                    shard.foreign("v"),
-                    shard.clock.now(),
-                    false,
-                    null,
-                    false)));
+    run(() ->
+        ask(
+            new Merge(
+                1,
+                wrong,
+                EPOCH,
+                key("k"),
+                shard.foreign("v"),
+                shard.clock.now(),
+                false,
+                null,
+                false)));
 
     assertEquals(List.of(), replies);
     assertTrue(shard.onDisk(key("k")).isAbsent());
@@ -208,16 +198,15 @@ class ReplicaShardTest {
 
   @Test
   void readRow_ofAStagedRowIsAnsweredAfterTheCommit() {
-    shard.loop.execute(
-        () -> {
-          merge(shard.foreign("v"));
-          shard.loop.atTurnEnd(
-              Phase.TAKE,
-              () -> {
-                read(false);
-                assertEquals(List.of(), replies);
-              });
-        });
+    shard.loop.execute(() -> {
+      merge(shard.foreign("v"));
+      shard.loop.atTurnEnd(
+          Phase.TAKE,
+          () -> {
+            read(false);
+            assertEquals(List.of(), replies);
+          });
+    });
     shard.time.settle();
 
     assertEquals("v", text(((RowRead) replies.get(1)).row()));
@@ -226,11 +215,10 @@ class ReplicaShardTest {
   @Test
   void readRow_ofAStagedRowIsNotAnsweredWhereTheCommitFails() {
     shard.engine.failsWrites = true;
-    run(
-        () -> {
-          merge(shard.foreign("v"));
-          shard.loop.atTurnEnd(Phase.TAKE, () -> read(false));
-        });
+    run(() -> {
+      merge(shard.foreign("v"));
+      shard.loop.atTurnEnd(Phase.TAKE, () -> read(false));
+    });
 
     assertEquals(List.of(), replies);
     assertEquals(1, shard.broken.size());
@@ -248,14 +236,13 @@ class ReplicaShardTest {
   @Test
   void coldRows_pastTheBoundAreRefused() {
     shard.evict(key("k"));
-    shard.loop.execute(
-        () -> {
-          for (int i = 0; i < OneShard.MAX_WAITING; i++) {
-            read(true);
-          }
-          read(true);
-          merge(shard.foreign("v"));
-        });
+    shard.loop.execute(() -> {
+      for (int i = 0; i < OneShard.MAX_WAITING; i++) {
+        read(true);
+      }
+      read(true);
+      merge(shard.foreign("v"));
+    });
     shard.time.settle();
     assertEquals(List.of(new Overloaded(1), new Overloaded(1)), replies);
 
@@ -265,22 +252,13 @@ class ReplicaShardTest {
 
   @Test
   void earlierEpoch_isAnsweredByTheLaterEntryAndNotExecuted() {
-    run(
-        () -> {
-          ask(new ReadRow(1, 0, EPOCH - 1, key("k"), false));
-          ask(
-              new Merge(
-                  2,
-                  0,
-                  EPOCH - 1,
-                  key("k"),
-                  shard.foreign("v"),
-                  shard.clock.now(),
-                  true,
-                  null,
-                  false));
-          ask(new Scan(3, 0, EPOCH - 1, 0, StorageKey.startOf(0), StorageKey.END, 10));
-        });
+    run(() -> {
+      ask(new ReadRow(1, 0, EPOCH - 1, key("k"), false));
+      ask(
+          new Merge(
+              2, 0, EPOCH - 1, key("k"), shard.foreign("v"), shard.clock.now(), true, null, false));
+      ask(new Scan(3, 0, EPOCH - 1, 0, StorageKey.startOf(0), StorageKey.END, 10));
+    });
 
     Entry entry = entry(EPOCH, SELF);
     assertEquals(
@@ -303,12 +281,11 @@ class ReplicaShardTest {
   @Test
   void withoutATable_nothingIsServed() {
     ring.table = null;
-    run(
-        () -> {
-          read(false);
-          merge(shard.foreign("v"));
-          ask(new Scan(3, 0, EPOCH, 0, StorageKey.startOf(0), StorageKey.END, 10));
-        });
+    run(() -> {
+      read(false);
+      merge(shard.foreign("v"));
+      ask(new Scan(3, 0, EPOCH, 0, StorageKey.startOf(0), StorageKey.END, 10));
+    });
 
     assertEquals(
         List.of(new NotServing(1, 0), new NotServing(1, 0), new NotServing(3, 0)), replies);

@@ -90,11 +90,10 @@ class ScanTest {
     ReplicaShard reader = replica(fast);
     Key staged = key("k");
     Scan all = new Scan(1, staged.partition(PARTITIONS), 1, 0, START, StorageKey.END, 10);
-    fast.loop.execute(
-        () -> {
-          fast.tryUpdate(staged, row -> fast.overwritten(row, "v"), () -> {});
-          reader.onMessage(SELF, all);
-        });
+    fast.loop.execute(() -> {
+      fast.tryUpdate(staged, row -> fast.overwritten(row, "v"), () -> {});
+      reader.onMessage(SELF, all);
+    });
     fast.time.advanceMillis(10);
 
     assertEquals(1, ((Scanned) replies.get(0)).rows().size());
@@ -105,12 +104,11 @@ class ScanTest {
     Key synced = key("always:k");
     Scan all = new Scan(1, synced.partition(PARTITIONS), 1, 0, START, StorageKey.END, 10);
     List<Integer> shownBefore = new ArrayList<>();
-    shard.loop.execute(
-        () -> {
-          shard.tryUpdate(
-              synced, row -> shard.overwritten(row, "v"), () -> shownBefore.add(replies.size()));
-          ask(all);
-        });
+    shard.loop.execute(() -> {
+      shard.tryUpdate(
+          synced, row -> shard.overwritten(row, "v"), () -> shownBefore.add(replies.size()));
+      ask(all);
+    });
     shard.time.advanceMillis(100);
 
     assertEquals(List.of(0), shownBefore);
@@ -179,12 +177,10 @@ class ScanTest {
       shard.engine.write(batch, Durability.BUFFERED);
     }
 
-    shard.loop.execute(
-        () -> {
-          replica.onMessage(SELF, new ScanLive(new Scan(1, 0, 1, 0, START, second, 10), 0));
-          replica.onMessage(
-              SELF, new ScanLive(new Scan(2, 1, 1, 0, second, StorageKey.END, 10), 0));
-        });
+    shard.loop.execute(() -> {
+      replica.onMessage(SELF, new ScanLive(new Scan(1, 0, 1, 0, START, second, 10), 0));
+      replica.onMessage(SELF, new ScanLive(new Scan(2, 1, 1, 0, second, StorageKey.END, 10), 0));
+    });
     shard.time.advanceMillis(10);
 
     Scanned starved = (Scanned) replies.get(1);
@@ -205,12 +201,11 @@ class ScanTest {
 
   @Test
   void scans_pastTheBoundAreRefused() {
-    shard.loop.execute(
-        () -> {
-          for (int i = 0; i <= ReplicaScans.MAX_BUNDLES; i++) {
-            ask(new Scan(i, 0, 1, 0, START, StorageKey.END, 10));
-          }
-        });
+    shard.loop.execute(() -> {
+      for (int i = 0; i <= ReplicaScans.MAX_BUNDLES; i++) {
+        ask(new Scan(i, 0, 1, 0, START, StorageKey.END, 10));
+      }
+    });
     shard.time.settle();
     assertEquals(List.of(new Overloaded(ReplicaScans.MAX_BUNDLES)), replies);
 
@@ -234,19 +229,18 @@ class ScanTest {
   private List<Key> storeKeys(int count) {
     List<Key> keys = new ArrayList<>();
     SplittableRandom random = new SplittableRandom(3);
-    shard.loop.execute(
-        () -> {
-          for (int i = 0; i < count; i++) {
-            Key key = key(random.nextBoolean() ? "k" + i : "{tag}" + i);
-            Key stored = i == 0 ? key("k0") : key;
-            keys.add(stored);
-            shard.rows.update(
-                List.of(stored),
-                row -> List.of(shard.overwritten(row.get(0), "v")),
-                Durability.BUFFERED,
-                () -> {});
-          }
-        });
+    shard.loop.execute(() -> {
+      for (int i = 0; i < count; i++) {
+        Key key = key(random.nextBoolean() ? "k" + i : "{tag}" + i);
+        Key stored = i == 0 ? key("k0") : key;
+        keys.add(stored);
+        shard.rows.update(
+            List.of(stored),
+            row -> List.of(shard.overwritten(row.get(0), "v")),
+            Durability.BUFFERED,
+            () -> {});
+      }
+    });
     shard.time.settle();
     return keys;
   }

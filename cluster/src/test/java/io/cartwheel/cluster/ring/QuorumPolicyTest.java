@@ -36,42 +36,38 @@ class QuorumPolicyTest {
 
   @Test
   void aSmallCluster_needsNoMoreReplicasThanItHas() {
-    forAll(
-        (keyspace, owners) -> {
-          QuorumPolicy quorums = keyspace.quorums(owners);
-          assertEquals(counted(MOST, keyspace, owners), quorums.n());
-          assertEquals(counted(keyspace.r(), keyspace, owners), quorums.r());
-          assertEquals(counted(keyspace.w(), keyspace, owners), quorums.w());
-        });
+    forAll((keyspace, owners) -> {
+      QuorumPolicy quorums = keyspace.quorums(owners);
+      assertEquals(counted(MOST, keyspace, owners), quorums.n());
+      assertEquals(counted(keyspace.r(), keyspace, owners), quorums.r());
+      assertEquals(counted(keyspace.w(), keyspace, owners), quorums.w());
+    });
   }
 
   @Test
   void aRequest_getsWhatItAsksForOrElseWhatTheKeyspaceSays() {
-    forAll(
-        (keyspace, owners) -> {
-          QuorumPolicy quorums = keyspace.quorums(owners);
-          assertEquals(quorums.r(), quorums.read(0).size());
-          assertEquals(quorums.w(), quorums.write(0).size());
-          for (int asked = 1; asked <= MOST; asked++) {
-            assertEquals(counted(asked, keyspace, owners), quorums.read(asked).size());
-            assertEquals(counted(asked, keyspace, owners), quorums.write(asked).size());
-          }
-        });
+    forAll((keyspace, owners) -> {
+      QuorumPolicy quorums = keyspace.quorums(owners);
+      assertEquals(quorums.r(), quorums.read(0).size());
+      assertEquals(quorums.w(), quorums.write(0).size());
+      for (int asked = 1; asked <= MOST; asked++) {
+        assertEquals(counted(asked, keyspace, owners), quorums.read(asked).size());
+        assertEquals(counted(asked, keyspace, owners), quorums.write(asked).size());
+      }
+    });
   }
 
   @Test
   void overlap_isTheFewestReplicasThatMeetEveryWriteQuorum() {
-    forAll(
-        (keyspace, owners) -> {
-          QuorumPolicy quorums = keyspace.quorums(owners);
-          int fewest = 1;
-          while (!meetAll(fewest, quorums.w(), quorums.n())) {
-            fewest++;
-          }
-          assertEquals(fewest, quorums.overlap().size(), quorums.toString());
-          assertEquals(
-              Math.max(fewest, quorums.r()), quorums.strictRead().size(), quorums.toString());
-        });
+    forAll((keyspace, owners) -> {
+      QuorumPolicy quorums = keyspace.quorums(owners);
+      int fewest = 1;
+      while (!meetAll(fewest, quorums.w(), quorums.n())) {
+        fewest++;
+      }
+      assertEquals(fewest, quorums.overlap().size(), quorums.toString());
+      assertEquals(Math.max(fewest, quorums.r()), quorums.strictRead().size(), quorums.toString());
+    });
   }
 
   @Test
@@ -85,18 +81,17 @@ class QuorumPolicyTest {
 
   @Test
   void aRecordFromBeforeALowerN_missesNoMoreOwnersThanItOrANewWriteMay() {
-    forAll(
-        (keyspace, owners) -> {
-          QuorumPolicy now = keyspace.quorums(owners);
-          for (int former = owners; former <= MOST; former++) {
-            for (int w = 1; w <= former; w++) {
-              int size = now.recordedUnderHigherN(w, former, owners).size();
-              int missed = owners - size;
-              assertTrue(size >= 1 && size <= w && missed >= 0);
-              assertTrue(size == w || (missed <= former - w && now.n() - missed >= now.w()));
-            }
-          }
-        });
+    forAll((keyspace, owners) -> {
+      QuorumPolicy now = keyspace.quorums(owners);
+      for (int former = owners; former <= MOST; former++) {
+        for (int w = 1; w <= former; w++) {
+          int size = now.recordedUnderHigherN(w, former, owners).size();
+          int missed = owners - size;
+          assertTrue(size >= 1 && size <= w && missed >= 0);
+          assertTrue(size == w || (missed <= former - w && now.n() - missed >= now.w()));
+        }
+      }
+    });
   }
 
   /** Whether any {@code some} of n replicas have one in common with any {@code others} of them. */

@@ -39,16 +39,14 @@ class BatcherTest {
 
   @Test
   void requestsLeaveBeforeTheCommit_andAcknowledgementsAfterIt() {
-    inTurn(
-        () -> {
-          batcher.send(PEER, small(1));
-          loop.atTurnEnd(Phase.STAMP, () -> batcher.send(PEER, small(2)));
-          loop.atTurnEnd(
-              Phase.SEND,
-              () -> assertEquals(List.of(new Batch(List.of(small(1), small(2)))), sent));
-          loop.atTurnEnd(Phase.RELEASE, () -> batcher.send(PEER, small(3)));
-          loop.atTurnEnd(Phase.FLUSH, () -> assertEquals(small(3), sent.get(1)));
-        });
+    inTurn(() -> {
+      batcher.send(PEER, small(1));
+      loop.atTurnEnd(Phase.STAMP, () -> batcher.send(PEER, small(2)));
+      loop.atTurnEnd(
+          Phase.SEND, () -> assertEquals(List.of(new Batch(List.of(small(1), small(2)))), sent));
+      loop.atTurnEnd(Phase.RELEASE, () -> batcher.send(PEER, small(3)));
+      loop.atTurnEnd(Phase.FLUSH, () -> assertEquals(small(3), sent.get(1)));
+    });
     assertEquals(2, sent.size());
   }
 
@@ -62,13 +60,12 @@ class BatcherTest {
 
   @Test
   void fullBatch_leavesAtOnce() {
-    inTurn(
-        () -> {
-          for (int id = 0; id < Batch.MAX_MESSAGES + 2; id++) {
-            batcher.send(PEER, small(id));
-          }
-          assertEquals(1, sent.size());
-        });
+    inTurn(() -> {
+      for (int id = 0; id < Batch.MAX_MESSAGES + 2; id++) {
+        batcher.send(PEER, small(id));
+      }
+      assertEquals(1, sent.size());
+    });
     assertEquals(
         List.of(Batch.MAX_MESSAGES, 2),
         sent.stream().map(m -> ((Batch) m).messages().size()).toList());

@@ -171,11 +171,10 @@ class CallContractTest {
   void fanOutThatSendsNothing_endsBeforeAskReturns() {
     congested.add(B);
     ring.reachable.remove(C);
-    onLoop(
-        () -> {
-          askBoth(fanOut);
-          assertHeard(List.of(), Map.of(B, NOT_SENT, C, NOT_SENT));
-        });
+    onLoop(() -> {
+      askBoth(fanOut);
+      assertHeard(List.of(), Map.of(B, NOT_SENT, C, NOT_SENT));
+    });
   }
 
   @Test

@@ -63,11 +63,10 @@ final class Administrator {
     }
     List<Machine> candidates = new ArrayList<>(machines);
     if (random.nextBoolean()) {
-      candidates.removeIf(
-          machine -> {
-            MemberState known = seat(asked, machine);
-            return known == null || known.status() != Status.WAITING;
-          });
+      candidates.removeIf(machine -> {
+        MemberState known = seat(asked, machine);
+        return known == null || known.status() != Status.WAITING;
+      });
     }
     if (candidates.isEmpty()) {
       candidates.addAll(machines);

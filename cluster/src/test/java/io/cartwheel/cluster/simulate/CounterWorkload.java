@@ -74,10 +74,9 @@ final class CounterWorkload implements Update.Decoder {
 
   /** A disk has lost rows. */
   void onLost(Excuse how) {
-    counters.forEach(
-        (id, counter) ->
-            counter.onLost(
-                how, IntStream.range(0, run.nodes()).mapToObj(node -> row(node, id)).toList()));
+    counters.forEach((id, counter) ->
+        counter.onLost(
+            how, IntStream.range(0, run.nodes()).mapToObj(node -> row(node, id)).toList()));
   }
 
   private Row row(int node, EntryId id) {

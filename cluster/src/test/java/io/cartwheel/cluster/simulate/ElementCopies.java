@@ -271,10 +271,9 @@ final class ElementCopies {
     touched.clear();
     occupied
         .get(node)
-        .removeIf(
-            key ->
-                rows(node).keySet().stream()
-                    .noneMatch(id -> id instanceof ElementId && Key.of(id).equals(key)));
+        .removeIf(key ->
+            rows(node).keySet().stream()
+                .noneMatch(id -> id instanceof ElementId && Key.of(id).equals(key)));
   }
 
   private void onForgotten(int node, ElementValue value) {
@@ -311,12 +310,10 @@ final class ElementCopies {
     rows(node).clear();
     disk(node)
         .rows(RowProbe.ROWS)
-        .forEach(
-            (at, record) ->
-                RowProbe.unpack(at, record)
-                    .forEach(
-                        (place, row) ->
-                            rows(node).put(RecordDecoder.entryAt(place), RowProbe.row(row).row())));
+        .forEach((at, record) ->
+            RowProbe.unpack(at, record)
+                .forEach((place, row) ->
+                    rows(node).put(RecordDecoder.entryAt(place), RowProbe.row(row).row())));
     stored.values().forEach(values -> values.forEach(value -> look(node, value, how)));
   }
 
@@ -348,16 +345,14 @@ final class ElementCopies {
     return (int)
         IntStream.range(0, run.nodes())
             .filter(of(value, fact)::isAt)
-            .filter(
-                node ->
-                    !afterCrash
-                        || knows(
-                            value,
-                            fact,
-                            id ->
-                                RowProbe.row(
-                                        id, place -> disk(node).syncedRow(RowProbe.ROWS, place))
-                                    .row()))
+            .filter(node ->
+                !afterCrash
+                    || knows(
+                        value,
+                        fact,
+                        id ->
+                            RowProbe.row(id, place -> disk(node).syncedRow(RowProbe.ROWS, place))
+                                .row()))
             .count();
   }
 

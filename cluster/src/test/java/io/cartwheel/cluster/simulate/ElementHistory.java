@@ -60,11 +60,10 @@ final class ElementHistory {
   LongStream unknownDeadlines(ElementValue value) {
     long writtenMillis = value.stored == null ? 0 : HybridClock.millisOf(value.stored.time());
     return visitsOf(value.by.key).stream()
-        .filter(
-            visit ->
-                visit.request.kind == ElementRequest.Kind.EXPIRE
-                    && visit.mayTakeEffect
-                    && !value.by.hasFoundHeadOf(visit))
+        .filter(visit ->
+            visit.request.kind == ElementRequest.Kind.EXPIRE
+                && visit.mayTakeEffect
+                && !value.by.hasFoundHeadOf(visit))
         .mapToLong(visit -> visit.expiryMillis)
         .filter(millis -> millis > Math.min(writtenMillis, value.by.nowMillis));
   }
@@ -181,13 +180,12 @@ final class ElementHistory {
   private boolean hasExpired(ElementValue value, long nowMillis) {
     return value.expiryMillis <= nowMillis
         || valuesOf(value.by.key).stream()
-            .anyMatch(
-                other ->
-                    other.expiryMillis <= nowMillis
-                        && other.name.equals(value.name)
-                        && other.by.mayTakeEffect
-                        && (other.stored == null
-                            || value.stored == null
-                            || other.stored.isLaterThan(value.stored)));
+            .anyMatch(other ->
+                other.expiryMillis <= nowMillis
+                    && other.name.equals(value.name)
+                    && other.by.mayTakeEffect
+                    && (other.stored == null
+                        || value.stored == null
+                        || other.stored.isLaterThan(value.stored)));
   }
 }

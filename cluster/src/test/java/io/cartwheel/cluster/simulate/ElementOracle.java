@@ -53,21 +53,20 @@ final class ElementOracle {
   /** A coordinator has run a request on a key. */
   void onVisited(Visit visit) {
     run.oracle()
-        .log(
-            () ->
-                visit
-                    + " saw "
-                    + visit.saw.values().stream().map(ElementOracle::numbers).toList()
-                    + " under "
-                    + visit.head
-                    + ", puts "
-                    + numbers(visit.put)
-                    + ", ends "
-                    + numbers(visit.ended)
-                    + " at "
-                    + visit.nowMillis
-                    + ", expiry "
-                    + visit.expiryMillis);
+        .log(() ->
+            visit
+                + " saw "
+                + visit.saw.values().stream().map(ElementOracle::numbers).toList()
+                + " under "
+                + visit.head
+                + ", puts "
+                + numbers(visit.put)
+                + ", ends "
+                + numbers(visit.ended)
+                + " at "
+                + visit.nowMillis
+                + ", expiry "
+                + visit.expiryMillis);
     visit.begunRequests = history.requests.size();
     latestMillis = Math.max(latestMillis, visit.nowMillis);
     long nowMillis = latestMillis();

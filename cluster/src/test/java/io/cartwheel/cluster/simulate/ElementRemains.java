@@ -87,24 +87,22 @@ final class ElementRemains {
       oracle
           .copies
           .rows(node)
-          .forEach(
-              (id, row) -> {
-                if (id instanceof ElementId && Key.of(id).equals(key)) {
-                  rows.put(id, row);
-                }
-              });
+          .forEach((id, row) -> {
+            if (id instanceof ElementId && Key.of(id).equals(key)) {
+              rows.put(id, row);
+            }
+          });
       byte[] place = RowProbe.rowKey(key);
       isPacked = RowProbe.isPack(run.machines().get(node).disk.row(RowProbe.ROWS, place));
       run.machines()
           .get(node)
           .disk
           .rows(NodeStore.PAGES)
-          .forEach(
-              (at, page) -> {
-                if (Arrays.equals(at, 0, at.length - Long.BYTES, place, 0, place.length)) {
-                  pages.put(ByteBuffer.wrap(at).getLong(place.length), page);
-                }
-              });
+          .forEach((at, page) -> {
+            if (Arrays.equals(at, 0, at.length - Long.BYTES, place, 0, place.length)) {
+              pages.put(ByteBuffer.wrap(at).getLong(place.length), page);
+            }
+          });
     }
 
     boolean isEmpty() {
@@ -155,11 +153,10 @@ final class ElementRemains {
         stored =
             ElementIndex.read(
                 in,
-                Pages.over(
-                    number -> {
-                      unused.remove(number);
-                      return Page.of(number, pages.get(number));
-                    }));
+                Pages.over(number -> {
+                  unused.remove(number);
+                  return Page.of(number, pages.get(number));
+                }));
       }
       if (!contents(stored).equals(contents(anew))) {
         throw new Violation(

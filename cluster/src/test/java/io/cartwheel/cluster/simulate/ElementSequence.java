@@ -64,12 +64,11 @@ final class ElementSequence {
   }
 
   private void compare(Visit visit) {
-    visit.saw.forEach(
-        (name, values) -> {
-          if (!values.equals(Stream.ofNullable(elements.get(name)).toList())) {
-            throw unlike(visit, values, elements.get(name));
-          }
-        });
+    visit.saw.forEach((name, values) -> {
+      if (!values.equals(Stream.ofNullable(elements.get(name)).toList())) {
+        throw unlike(visit, values, elements.get(name));
+      }
+    });
     if (visit.sawAll && visit.saw.size() != elements.size()) {
       throw unlike(visit, visit.saw.values(), elements.values());
     }

@@ -119,12 +119,11 @@ enum Excuse {
     @Override
     public String toString() {
       StringBuilder text = new StringBuilder();
-      counts.forEach(
-          (excuse, count) ->
-              text.append(text.length() == 0 ? "" : " ")
-                  .append(excuse.label())
-                  .append('=')
-                  .append(count));
+      counts.forEach((excuse, count) ->
+          text.append(text.length() == 0 ? "" : " ")
+              .append(excuse.label())
+              .append('=')
+              .append(count));
       return text.toString();
     }
   }

@@ -176,12 +176,11 @@ enum Fault {
     @Override
     public String toString() {
       StringBuilder text = new StringBuilder();
-      counts.forEach(
-          (fault, count) ->
-              text.append(text.length() == 0 ? "" : " ")
-                  .append(fault.label())
-                  .append('=')
-                  .append(count));
+      counts.forEach((fault, count) ->
+          text.append(text.length() == 0 ? "" : " ")
+              .append(fault.label())
+              .append('=')
+              .append(count));
       return text.toString();
     }
   }

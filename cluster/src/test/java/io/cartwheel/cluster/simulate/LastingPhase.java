@@ -126,11 +126,10 @@ final class LastingPhase {
   private void letOneMissWrites() {
     Machine missing = any(healthy);
     log.accept(missing + " misses writes");
-    network.setWeather(
-        (from, to, message, nanos) -> {
-          boolean isLost = to.equals(missing.address()) && message instanceof MergeMessages.Merge;
-          return new VirtualNetwork.Passage(isLost ? List.of() : List.of(nanos), false);
-        });
+    network.setWeather((from, to, message, nanos) -> {
+      boolean isLost = to.equals(missing.address()) && message instanceof MergeMessages.Merge;
+      return new VirtualNetwork.Passage(isLost ? List.of() : List.of(nanos), false);
+    });
     for (int i = 0; i < MISSED_WRITES; i++) {
       load.tryWriteAt(any(healthy));
     }
@@ -173,9 +172,8 @@ final class LastingPhase {
 
   private void demandRecovery() {
     demand(() -> run.ring().haveMovesEnded() ? null : "no end of the moves: " + run.ring().views());
-    demand(
-        () ->
-            NodeProbe.treeDifference(run.ring().members().stream().map(one -> one.node).toList()));
+    demand(() ->
+        NodeProbe.treeDifference(run.ring().members().stream().map(one -> one.node).toList()));
     demand(load::missingValue);
     demand(oracle()::leftoverWarning);
   }

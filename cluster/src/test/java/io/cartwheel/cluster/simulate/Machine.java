@@ -590,13 +590,12 @@ final class Machine implements LastingFault.Host {
   void stop() {
     long present = process;
     stopping = true;
-    node.stop(
-        () -> {
-          if (process == present && node != null) {
-            engine.close();
-            end();
-          }
-        });
+    node.stop(() -> {
+      if (process == present && node != null) {
+        engine.close();
+        end();
+      }
+    });
   }
 
   /** What should be gone once all is quiet, in words; null where nothing is left. */

@@ -147,10 +147,9 @@ final class ObservedRing {
         && Shares.areFair(ownership, seats, machine.node.ring().admin().copies())
         && ownership
             .all()
-            .allMatch(
-                owners ->
-                    owners.committed().equals(owners.wanted())
-                        && owners.epoch() == latestOwners(owners.partition()).epoch());
+            .allMatch(owners ->
+                owners.committed().equals(owners.wanted())
+                    && owners.epoch() == latestOwners(owners.partition()).epoch());
   }
 
   private boolean hasFinalKeyspaces(Machine machine) {

@@ -69,17 +69,16 @@ final class PackedChanges {
 
   /** After the batch has been applied. */
   void report(SimulatedDisk.Observer observer, Fault.Counts counts) {
-    keys.forEach(
-        (key, before) -> {
-          int records = range(RowProbe.ROWS, key).size();
-          if (isPacked(key) && (records > 1 || !range(NodeStore.PAGES, key).isEmpty())) {
-            throw new Violation(key + " is packed, and has other records or pages");
-          }
-          if (isPacked(key) ? before.records > 1 : before.isPacked && records > 1) {
-            counts.add(isPacked(key) ? Fault.REPACKED : Fault.UNPACKED);
-          }
-          report(observer, before.rows, rows(key));
-        });
+    keys.forEach((key, before) -> {
+      int records = range(RowProbe.ROWS, key).size();
+      if (isPacked(key) && (records > 1 || !range(NodeStore.PAGES, key).isEmpty())) {
+        throw new Violation(key + " is packed, and has other records or pages");
+      }
+      if (isPacked(key) ? before.records > 1 : before.isPacked && records > 1) {
+        counts.add(isPacked(key) ? Fault.REPACKED : Fault.UNPACKED);
+      }
+      report(observer, before.rows, rows(key));
+    });
   }
 
   private static void report(

@@ -309,10 +309,9 @@ final class Requests {
     }
     boolean mayAwaitOwners =
         request.keys.stream()
-            .anyMatch(
-                key ->
-                    oracle.history().keyspaceOf(key).n() < machines.size()
-                        && !calm.around(key, at.index).isSince(request.begunNanos));
+            .anyMatch(key ->
+                oracle.history().keyspaceOf(key).n() < machines.size()
+                    && !calm.around(key, at.index).isSince(request.begunNanos));
     return mayAwaitOwners ? Excuse.SLOW_OWNERS : null;
   }
 

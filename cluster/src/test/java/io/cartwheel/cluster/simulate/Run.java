@@ -337,16 +337,15 @@ final class Run implements Disks {
 
   private Upgrader upgrader() {
     Upgrader upgrader = new Upgrader(this, time, counts, log);
-    network.observe(
-        (from, to, message, arrives) -> {
-          upgrader
-              .oracle()
-              .onSent(
-                  machines.get(ObservedRing.number(from)),
-                  machines.get(ObservedRing.number(to)),
-                  arrives);
-          observer.onSent(from, to, message, arrives);
-        });
+    network.observe((from, to, message, arrives) -> {
+      upgrader
+          .oracle()
+          .onSent(
+              machines.get(ObservedRing.number(from)),
+              machines.get(ObservedRing.number(to)),
+              arrives);
+      observer.onSent(from, to, message, arrives);
+    });
     return upgrader;
   }
 

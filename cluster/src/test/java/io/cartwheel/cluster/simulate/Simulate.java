@@ -21,36 +21,37 @@ public final class Simulate {
       [--collections] [--transactions] [--keyspaces] [--upgrades] [--faults F,...]
       [--caches] [--lasting] [--once] [--first] [--engine E] [--log]
              deploy/bin/simulate mutants [--seeds FROM..TO] [--record] [NAME...]
-             deploy/bin/simulate claim""";
+             deploy/bin/simulate claim\
+      """;
 
   private static final String HELP =
       USAGE
           + """
 
-        --seed S          runs one seed
-        --seeds FROM..TO  runs these and all between; 0..199 by default, 0..4999 for mutants
-        --nodes N         how many nodes, else drawn
-        --steps M         how many requests of clients, else 220, or 140 to collections
-        --moves           partitions move in all runs but calm ones, else in one of five
-        --collections     clients work on collections in all runs, else in one of five; with seeds
-                          that end in 3 they always work on counters
-        --transactions    clients run transactions across slots in all runs, else in one of five
-        --keyspaces       n, r and w change, and keyspaces come and go, besides the faults
-        --lasting         ends each run with a fault of one node that stays; the others must make progress
-        --caches          further clients overfill a cache; not with --keyspaces or --upgrades
-        --upgrades        nodes are upgraded and rolled back, and the upgrade is finalized, besides the faults
-            --faults F,...    injects these faults, such as slow-link,kill, instead of drawing some
-        --engine E        storage engine behind the logs of the machines, with real files; else all
-                          is in memory
-        --once            runs each once, else twice, to see that it does the same
-        --first           ends with the first that fails
-        --log             prints what happens; only with --seed
-        mutants           applies each patch in cluster/src/test/mutants, and demands that a seed
-                          fails; tries the seed in seeds.properties there first, and then searches
-        --record          writes the seeds that caught the mutants to seeds.properties
-        claim             prints how evenly the load lies on the nodes, by the way the ring is given
-                          out, with Dynamo's three strategies
-      """;
+            --seed S          runs one seed
+            --seeds FROM..TO  runs these and all between; 0..199 by default, 0..4999 for mutants
+            --nodes N         how many nodes, else drawn
+            --steps M         how many requests of clients, else 220, or 140 to collections
+            --moves           partitions move in all runs but calm ones, else in one of five
+            --collections     clients work on collections in all runs, else in one of five; with seeds
+                              that end in 3 they always work on counters
+            --transactions    clients run transactions across slots in all runs, else in one of five
+            --keyspaces       n, r and w change, and keyspaces come and go, besides the faults
+            --lasting         ends each run with a fault of one node that stays; the others must make progress
+            --caches          further clients overfill a cache; not with --keyspaces or --upgrades
+            --upgrades        nodes are upgraded and rolled back, and the upgrade is finalized, besides the faults
+                --faults F,...    injects these faults, such as slow-link,kill, instead of drawing some
+            --engine E        storage engine behind the logs of the machines, with real files; else all
+                              is in memory
+            --once            runs each once, else twice, to see that it does the same
+            --first           ends with the first that fails
+            --log             prints what happens; only with --seed
+            mutants           applies each patch in cluster/src/test/mutants, and demands that a seed
+                              fails; tries the seed in seeds.properties there first, and then searches
+            --record          writes the seeds that caught the mutants to seeds.properties
+            claim             prints how evenly the load lies on the nodes, by the way the ring is given
+                              out, with Dynamo's three strategies
+          """;
 
   private static final long DEFAULT_SEEDS = 200;
   private static final int MAX_NODES = 20;
@@ -186,10 +187,9 @@ public final class Simulate {
     return Plan.injectable().stream()
         .filter(fault -> fault.label().equals(label))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "--faults '" + label + "': some of " + labels(Plan.injectable())));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "--faults '" + label + "': some of " + labels(Plan.injectable())));
   }
 
   private static String labels(Set<Fault> some) {

@@ -42,11 +42,10 @@ final class SplitStrings {
     List<WriteBatch.Operation> ofRows =
         batch.stream().filter(operation -> operation.table().equals(RowProbe.ROWS)).toList();
     ofRows.stream()
-        .filter(
-            operation ->
-                SplitRecords.isBlock(operation.key())
-                    || SplitRecords.isHeader(operation.value())
-                    || SplitRecords.isHeader(stored.get(operation.key())))
+        .filter(operation ->
+            SplitRecords.isBlock(operation.key())
+                || SplitRecords.isHeader(operation.value())
+                || SplitRecords.isHeader(stored.get(operation.key())))
         .map(operation -> Key.of(RecordDecoder.entryAt(operation.key())))
         .distinct()
         .forEach(key -> follow(key, stored, ofRows));
@@ -101,12 +100,11 @@ final class SplitStrings {
   /** The records of whole keys, with one for each split string. */
   static SortedMap<byte[], byte[]> joined(Map<byte[], byte[]> records) {
     SortedMap<byte[], byte[]> rows = new TreeMap<>(Arrays::compareUnsigned);
-    records.forEach(
-        (place, record) -> {
-          if (!SplitRecords.isBlock(place)) {
-            rows.put(place, RowProbe.joined(place, record, records::get));
-          }
-        });
+    records.forEach((place, record) -> {
+      if (!SplitRecords.isBlock(place)) {
+        rows.put(place, RowProbe.joined(place, record, records::get));
+      }
+    });
     return rows;
   }
 

@@ -152,12 +152,10 @@ final class SwapOracle implements RowListener {
 
   private static Map<EntryId, Row> rowsIn(Map<byte[], byte[]> records) {
     Map<EntryId, Row> rows = new TreeMap<>();
-    records.forEach(
-        (at, record) ->
-            RowProbe.unpack(at, record)
-                .forEach(
-                    (place, row) ->
-                        rows.put(RecordDecoder.entryAt(place), RowProbe.row(row).row())));
+    records.forEach((at, record) ->
+        RowProbe.unpack(at, record)
+            .forEach(
+                (place, row) -> rows.put(RecordDecoder.entryAt(place), RowProbe.row(row).row())));
     return rows;
   }
 }

@@ -89,21 +89,19 @@ final class TransactionOracle {
   }
 
   private void checkSawOnlyCommitted(LoggedRequest reader, Map<String, BitSet> logs) {
-    reader.seen.forEach(
-        (log, seen) ->
-            seen.stream()
-                .filter(number -> requests.get(number).isTransaction && !logs.get(log).get(number))
-                .forEach(
-                    number ->
-                        excuseLoss(
-                            requests.get(number),
-                            List.of(log),
-                            reader
-                                + " has seen "
-                                + requests.get(number)
-                                + ", which is not in "
-                                + log
-                                + " in the end")));
+    reader.seen.forEach((log, seen) ->
+        seen.stream()
+            .filter(number -> requests.get(number).isTransaction && !logs.get(log).get(number))
+            .forEach(number ->
+                excuseLoss(
+                    requests.get(number),
+                    List.of(log),
+                    reader
+                        + " has seen "
+                        + requests.get(number)
+                        + ", which is not in "
+                        + log
+                        + " in the end")));
   }
 
   private void checkNoCycle(List<LoggedRequest> effective) {

@@ -383,9 +383,8 @@ final class TransactionWorkload implements Update.Decoder {
               jobs.clear();
               drafts
                   .subList(LOGS.size(), drafts.size())
-                  .forEach(
-                      queue ->
-                          TestLists.all(queue).forEach(job -> jobs.add(Integer.parseInt(job))));
+                  .forEach(queue ->
+                      TestLists.all(queue).forEach(job -> jobs.add(Integer.parseInt(job))));
               return "";
             });
     List<Result<List<String>>> answer = new ArrayList<>();

@@ -158,12 +158,11 @@ class StreamPaceTest {
             return true;
           }
         };
-    one.loop.execute(
-        () -> {
-          for (int p = 0; p < PARTITIONS; p++) {
-            queue.add(new StreamSource(SOURCE, p, 1, false), new Cursor(p, PARTITIONS), caller);
-          }
-        });
+    one.loop.execute(() -> {
+      for (int p = 0; p < PARTITIONS; p++) {
+        queue.add(new StreamSource(SOURCE, p, 1, false), new Cursor(p, PARTITIONS), caller);
+      }
+    });
   }
 
   /** Returns how many seconds that has taken. */
@@ -219,9 +218,8 @@ class StreamPaceTest {
     int[] staged = {0};
     replica
         .rows(0)
-        .listen(
-            (id, before, after) ->
-                assertTrue(++staged[0] - storedRows <= 256, "after " + slices + " slices"));
+        .listen((id, before, after) ->
+            assertTrue(++staged[0] - storedRows <= 256, "after " + slices + " slices"));
 
     fetchAll();
 

@@ -137,11 +137,10 @@ class ConnectionsTest {
       if (i != free) {
         node.loops
             .loop(i)
-            .execute(
-                () -> {
-                  held.countDown();
-                  SocketNode.awaitUnchecked(goOn);
-                });
+            .execute(() -> {
+              held.countDown();
+              SocketNode.awaitUnchecked(goOn);
+            });
       }
     }
     SocketNode.awaitUnchecked(held);

@@ -256,12 +256,11 @@ class HandshakeRefusalTest {
         "logged: " + warnings,
         () ->
             warnings.stream()
-                .anyMatch(
-                    w ->
-                        w.contains(
-                            "protocol version is 77 at the dialer, "
-                                + MessageCodec.VERSION
-                                + " at a")));
+                .anyMatch(w ->
+                    w.contains(
+                        "protocol version is 77 at the dialer, "
+                            + MessageCodec.VERSION
+                            + " at a")));
   }
 
   @Test
@@ -278,13 +277,12 @@ class HandshakeRefusalTest {
         nodes.start(
             new SocketNode.Builder("b")
                 .handshakeTimeoutMillis(60_000)
-                .refuse(
-                    peer -> {
-                      if (isFirst.getAndSet(false)) {
-                        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2_100));
-                      }
-                      return null;
-                    }));
+                .refuse(peer -> {
+                  if (isFirst.getAndSet(false)) {
+                    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2_100));
+                  }
+                  return null;
+                }));
 
     a.links.dial(b.config.address());
 

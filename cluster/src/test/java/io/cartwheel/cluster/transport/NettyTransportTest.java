@@ -94,12 +94,11 @@ class NettyTransportTest {
     CompletableFuture<Boolean> sent = new CompletableFuture<>();
     a.loops
         .loop(0)
-        .execute(
-            () ->
-                sent.complete(
-                    a.links.send(0, b.name, first)
-                        && a.links.send(0, b.name, second)
-                        && a.links.send(0, b.name, SocketNode.heartbeat(a.name, 0))));
+        .execute(() ->
+            sent.complete(
+                a.links.send(0, b.name, first)
+                    && a.links.send(0, b.name, second)
+                    && a.links.send(0, b.name, SocketNode.heartbeat(a.name, 0))));
     assertTrue(sent.get(5, TimeUnit.SECONDS));
     SocketNode.await("all arrive", () -> b.arrived.size() == 3);
     assertTrue(
@@ -125,12 +124,11 @@ class NettyTransportTest {
     CompletableFuture<Long> atCommit = new CompletableFuture<>();
     NettyEventLoop loop = a.loops.loop(0);
     Counter sent = a.metrics.counter("transport.bytes.sent");
-    loop.execute(
-        () -> {
-          long before = sent.getCount();
-          loop.atTurnEnd(phase, () -> a.links.send(0, b.name, merge(1, 100)));
-          loop.atTurnEnd(Phase.COMMIT, () -> atCommit.complete(sent.getCount() - before));
-        });
+    loop.execute(() -> {
+      long before = sent.getCount();
+      loop.atTurnEnd(phase, () -> a.links.send(0, b.name, merge(1, 100)));
+      loop.atTurnEnd(Phase.COMMIT, () -> atCommit.complete(sent.getCount() - before));
+    });
     assertTrue(atCommit.get(5, TimeUnit.SECONDS) > 100, "it has not left");
   }
 
@@ -145,22 +143,21 @@ class NettyTransportTest {
     CompletableFuture<Long> afterRelease = new CompletableFuture<>();
     NettyEventLoop loop = a.loops.loop(0);
     Counter sent = a.metrics.counter("transport.bytes.sent");
-    loop.execute(
-        () -> {
-          long before = sent.getCount();
-          for (int i = 0; i < 10; i++) {
-            a.links.send(0, b.name, new CheckpointTold(i << Message.SHARD_BITS, 1));
-          }
-          loop.execute(() -> beforeTheEnd.complete(sent.getCount() - before));
-          loop.atTurnEnd(Phase.COMMIT, () -> atCommit.complete(sent.getCount() - before));
-          loop.atTurnEnd(
-              Phase.RELEASE,
-              () -> {
-                long soFar = sent.getCount();
-                a.links.send(0, b.name, new CheckpointTold(10 << Message.SHARD_BITS, 1));
-                loop.atTurnEnd(Phase.FLUSH, () -> afterRelease.complete(sent.getCount() - soFar));
-              });
-        });
+    loop.execute(() -> {
+      long before = sent.getCount();
+      for (int i = 0; i < 10; i++) {
+        a.links.send(0, b.name, new CheckpointTold(i << Message.SHARD_BITS, 1));
+      }
+      loop.execute(() -> beforeTheEnd.complete(sent.getCount() - before));
+      loop.atTurnEnd(Phase.COMMIT, () -> atCommit.complete(sent.getCount() - before));
+      loop.atTurnEnd(
+          Phase.RELEASE,
+          () -> {
+            long soFar = sent.getCount();
+            a.links.send(0, b.name, new CheckpointTold(10 << Message.SHARD_BITS, 1));
+            loop.atTurnEnd(Phase.FLUSH, () -> afterRelease.complete(sent.getCount() - soFar));
+          });
+    });
     int frame = Frames.LENGTH_BYTES + Frames.HEADER_BYTES;
     int message = Frames.LENGTH_BYTES + 17;
     assertEquals(0, beforeTheEnd.get(5, TimeUnit.SECONDS));

@@ -130,10 +130,9 @@ class PeerTlsTest {
       List<CompletableFuture<String>> changes =
           Stream.of(a, b)
               .filter(node -> switching.contains(node.name.value()))
-              .map(
-                  node ->
-                      CompletableFuture.supplyAsync(
-                          () -> node.links.changeSecurity(requiring(GOOD), GatewayQuery.NONE)))
+              .map(node ->
+                  CompletableFuture.supplyAsync(
+                      () -> node.links.changeSecurity(requiring(GOOD), GatewayQuery.NONE)))
               .toList();
       changes.forEach(change -> assertNull(change.join()));
       SocketNode.await("encrypted", () -> isEncrypted(a) && isEncrypted(b));

@@ -106,9 +106,8 @@ class TransactionalFailoverTest {
       assertEquals(numbers, popped);
       long total =
           IntStream.range(0, KEYS)
-              .mapToLong(
-                  key ->
-                      Long.parseLong(cluster.node(2).ask("INCRBY", "id:" + key, "0").substring(1)))
+              .mapToLong(key ->
+                  Long.parseLong(cluster.node(2).ask("INCRBY", "id:" + key, "0").substring(1)))
               .sum();
       assertEquals(numbers.size(), total, "the counters have gaps");
       System.out.println(FAULTS + " faults, " + total + " numbers and pops, " + bullMq.output());
@@ -178,14 +177,13 @@ class TransactionalFailoverTest {
     clients.add(
         new Client(
             steps,
-            threads.submit(
-                () -> {
-                  while (!isOver) {
-                    step.run(numbers.size() / 4 % KEYS);
-                    steps.incrementAndGet();
-                  }
-                  return null;
-                })));
+            threads.submit(() -> {
+              while (!isOver) {
+                step.run(numbers.size() / 4 % KEYS);
+                steps.incrementAndGet();
+              }
+              return null;
+            })));
   }
 
   private void awaitProgress(Application bullMq) throws Exception {

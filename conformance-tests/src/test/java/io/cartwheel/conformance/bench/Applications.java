@@ -198,9 +198,8 @@ final class Applications implements Experiment {
   private void noteErrors(Application application, Deployment deployment, Result result) {
     result
         .errors()
-        .forEach(
-            (text, count) ->
-                failures.add(name(application, deployment) + ": " + count + " x " + text));
+        .forEach((text, count) ->
+            failures.add(name(application, deployment) + ": " + count + " x " + text));
   }
 
   private static String name(Application application, Deployment deployment) {

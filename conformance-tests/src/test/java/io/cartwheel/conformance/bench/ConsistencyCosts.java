@@ -120,17 +120,16 @@ record ConsistencyCosts(
     long begunNanos = System.nanoTime();
     List<Callable<Long>> connections = new ArrayList<>();
     for (EtcdClient client : clients) {
-      connections.add(
-          () -> {
-            long puts = 0;
-            do {
-              client.put(
-                  Workload.key(ThreadLocalRandom.current().nextInt(options.keys())),
-                  workload.nextValue());
-              puts++;
-            } while (System.nanoTime() - begunNanos < TimeUnit.MILLISECONDS.toNanos(millis));
-            return puts;
-          });
+      connections.add(() -> {
+        long puts = 0;
+        do {
+          client.put(
+              Workload.key(ThreadLocalRandom.current().nextInt(options.keys())),
+              workload.nextValue());
+          puts++;
+        } while (System.nanoTime() - begunNanos < TimeUnit.MILLISECONDS.toNanos(millis));
+        return puts;
+      });
     }
     long puts = Parallel.run(connections).stream().mapToLong(Long::longValue).sum();
     return new Run(
@@ -175,14 +174,9 @@ record ConsistencyCosts(
     List<Callable<OpenLoop.Result>> loops = new ArrayList<>();
     for (String level : LEVELS) {
       OpenLoop.Event event = loops.isEmpty() ? once : OpenLoop.Event.NONE;
-      loops.add(
-          () ->
-              OpenLoop.run(
-                  ports,
-                  workload(level, KEYS_DURING_KILL),
-                  rate,
-                  OpenLoop.toAny(ports.size()),
-                  event));
+      loops.add(() ->
+          OpenLoop.run(
+              ports, workload(level, KEYS_DURING_KILL), rate, OpenLoop.toAny(ports.size()), event));
     }
     return Parallel.run(loops);
   }

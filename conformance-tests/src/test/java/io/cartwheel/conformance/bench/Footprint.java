@@ -135,13 +135,12 @@ final class Footprint implements Experiment {
       }
     }
     Table table = new Table("closed loop", List.of("per second", "errors"));
-    results.forEach(
-        (shape, rounds) ->
-            table.row(
-                name(shape),
-                List.of(
-                    Figure.whole(Samples.median(rounds.stream().map(Result::perSecond).toList())),
-                    Long.toString(rounds.stream().mapToLong(Result::errorCount).sum()))));
+    results.forEach((shape, rounds) ->
+        table.row(
+            name(shape),
+            List.of(
+                Figure.whole(Samples.median(rounds.stream().map(Result::perSecond).toList())),
+                Long.toString(rounds.stream().mapToLong(Result::errorCount).sum()))));
     report.text("As many reads as writes, spread over all nodes:");
     report.table(table);
   }

@@ -266,16 +266,15 @@ record Growth(BenchOptions options, Launcher launcher, Consumer<String> progress
             List.of("members' CPU us", "packets", "gateways' CPU us", "median ms", "JIT %"));
     Map<String, List<Cost>> levels = new LinkedHashMap<>(stage.costs);
     levels.keySet().removeAll(commands().keySet());
-    levels.forEach(
-        (name, costs) ->
-            table.row(
-                name,
-                List.of(
-                    Figure.whole(median(costs, Cost::memberMicros)),
-                    Figure.ratio(median(costs, Cost::packets)),
-                    Figure.whole(median(costs, Cost::gatewayMicros)),
-                    Figure.millis(median(costs, Cost::medianLatencyMicros)),
-                    Figure.whole(median(costs, Cost::compilerPercent)))));
+    levels.forEach((name, costs) ->
+        table.row(
+            name,
+            List.of(
+                Figure.whole(median(costs, Cost::memberMicros)),
+                Figure.ratio(median(costs, Cost::packets)),
+                Figure.whole(median(costs, Cost::gatewayMicros)),
+                Figure.millis(median(costs, Cost::medianLatencyMicros)),
+                Figure.whole(median(costs, Cost::compilerPercent)))));
     return table;
   }
 }

@@ -25,10 +25,9 @@ record JsonCosts(
   /** The paths come last, which is the worst case for a server that scans the text. */
   private static final String DOCUMENT =
       IntStream.range(10, 26)
-          .mapToObj(
-              i ->
-                  "{\"sku\":\"item-%d\",\"count\":%d,\"price\":%d.5,\"tags\":[\"a\",\"bc\"]}"
-                      .formatted(i, i, i))
+          .mapToObj(i ->
+              "{\"sku\":\"item-%d\",\"count\":%d,\"price\":%d.5,\"tags\":[\"a\",\"bc\"]}"
+                  .formatted(i, i, i))
           .collect(
               Collectors.joining(
                   ",",

@@ -260,19 +260,18 @@ final class LargeData implements Experiment {
             Capacity.CONNECTIONS + " connections",
             List.of(
                 "per second", "small case", "ratio", "CPU us", "small case", "bytes from disk"));
-    large.forEach(
-        (name, many) -> {
-          Measured few = small.get(name);
-          table.row(
-              name,
-              List.of(
-                  Figure.whole(many.perSecond),
-                  Figure.whole(few.perSecond),
-                  Figure.ratio(many.perSecond / few.perSecond),
-                  Figure.tenths(many.cpuMicros),
-                  Figure.tenths(few.cpuMicros),
-                  Figure.whole(many.readBytes)));
-        });
+    large.forEach((name, many) -> {
+      Measured few = small.get(name);
+      table.row(
+          name,
+          List.of(
+              Figure.whole(many.perSecond),
+              Figure.whole(few.perSecond),
+              Figure.ratio(many.perSecond / few.perSecond),
+              Figure.tenths(many.cpuMicros),
+              Figure.tenths(few.cpuMicros),
+              Figure.whole(many.readBytes)));
+    });
     return table;
   }
 

@@ -207,22 +207,21 @@ final class LoadCommand {
       columns.addAll(List.of("redis ops/s", "redis CPU us/op", "ratio"));
     }
     Table table = new Table("load", columns);
-    ours.forEach(
-        (plan, one) -> {
-          List<String> figures =
-              new ArrayList<>(
-                  List.of(
-                      one.perSecond(),
-                      Long.toString(one.result.errorCount()),
-                      one.millis(50),
-                      one.millis(99),
-                      one.millis(99.9),
-                      one.cpuMicrosPerCommand()));
-          if (!redis.isEmpty()) {
-            figures.addAll(besides(one, redis.get(plan)));
-          }
-          table.row(plan.name(), figures);
-        });
+    ours.forEach((plan, one) -> {
+      List<String> figures =
+          new ArrayList<>(
+              List.of(
+                  one.perSecond(),
+                  Long.toString(one.result.errorCount()),
+                  one.millis(50),
+                  one.millis(99),
+                  one.millis(99.9),
+                  one.cpuMicrosPerCommand()));
+      if (!redis.isEmpty()) {
+        figures.addAll(besides(one, redis.get(plan)));
+      }
+      table.row(plan.name(), figures);
+    });
     return table;
   }
 

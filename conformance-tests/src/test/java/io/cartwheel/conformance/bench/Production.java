@@ -148,10 +148,9 @@ record Production(BenchOptions options, Launcher launcher, Consumer<String> prog
             "pauses of all JVMs",
             List.of("count", "over 100 ms", "sum ms", "longest ms", "its cause"));
     pauses.row("loading and warm-up, at full speed", figures(log.pauses(0, begunMillis)));
-    phases.forEach(
-        phase ->
-            pauses.row(
-                phase.name, figures(log.pauses(begunMillis + phase.from, begunMillis + phase.to))));
+    phases.forEach(phase ->
+        pauses.row(
+            phase.name, figures(log.pauses(begunMillis + phase.from, begunMillis + phase.to))));
     report.table(pauses);
   }
 
@@ -190,10 +189,8 @@ record Production(BenchOptions options, Launcher launcher, Consumer<String> prog
       table.row(
           "% of a core, up to " + Figure.tenths(period * millis / 1e3) + " s",
           meters.stream()
-              .map(
-                  cpu ->
-                      Figure.tenths(
-                          100.0 * cpu.totalMicros() / TimeUnit.MILLISECONDS.toMicros(millis)))
+              .map(cpu ->
+                  Figure.tenths(100.0 * cpu.totalMicros() / TimeUnit.MILLISECONDS.toMicros(millis)))
               .toList());
     }
     table.row(

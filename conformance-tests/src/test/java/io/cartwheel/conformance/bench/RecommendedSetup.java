@@ -147,12 +147,11 @@ record RecommendedSetup(
     RedisBenchmark client = new RedisBenchmark(sandbox, servers).spreadOver(ports);
     Map<String, Turns.Load> loads = new LinkedHashMap<>();
     works()
-        .forEach(
-            (title, work) -> {
-              if (work.connections() >= ports) {
-                loads.put(title, millis -> client.run(work, millis));
-              }
-            });
+        .forEach((title, work) -> {
+          if (work.connections() >= ports) {
+            loads.put(title, millis -> client.run(work, millis));
+          }
+        });
     return loads;
   }
 

@@ -55,36 +55,33 @@ final class ThroughputReport {
   Table memory() {
     Table memory =
         new Table("resident memory, MB", List.of("processes", "after the start", "after the load"));
-    findings.forEach(
-        (deployment, found) ->
-            memory.row(
-                deployment.name(),
-                List.of(
-                    Integer.toString(found.processes()),
-                    Figure.megabytes(found.restBytes()),
-                    Figure.megabytes(found.loadedBytes()))));
+    findings.forEach((deployment, found) ->
+        memory.row(
+            deployment.name(),
+            List.of(
+                Integer.toString(found.processes()),
+                Figure.megabytes(found.restBytes()),
+                Figure.megabytes(found.loadedBytes()))));
     return memory;
   }
 
   private Table table(
       List<Work> works, ToDoubleFunction<Samples> value, Function<Double, String> shown) {
     Table table = new Table("", names(works));
-    findings.forEach(
-        (deployment, found) ->
-            table.row(deployment.name(), values(found, works, value).stream().map(shown).toList()));
+    findings.forEach((deployment, found) ->
+        table.row(deployment.name(), values(found, works, value).stream().map(shown).toList()));
     return table;
   }
 
   /** Each cluster beside the redis-server that promises the same of what is acknowledged. */
   Table ratiosOfAlike(List<Work> works) {
     Table table = new Table("", names(works));
-    findings.forEach(
-        (deployment, found) -> {
-          List<Double> ratios = values(found, works, Samples::ratioToAlike);
-          if (ratios.stream().anyMatch(Double::isFinite)) {
-            table.row(deployment.name(), ratios.stream().map(Figure::ratio).toList());
-          }
-        });
+    findings.forEach((deployment, found) -> {
+      List<Double> ratios = values(found, works, Samples::ratioToAlike);
+      if (ratios.stream().anyMatch(Double::isFinite)) {
+        table.row(deployment.name(), ratios.stream().map(Figure::ratio).toList());
+      }
+    });
     return table;
   }
 

@@ -61,16 +61,15 @@ final class Turns {
     }
     Table table =
         new Table(title, List.of("per second", "CPU us", "rate ratio", "CPU ratio", "JIT %"));
-    rows.forEach(
-        (name, row) ->
-            table.row(
-                name,
-                List.of(
-                    Figure.whole(Samples.median(row.runs.stream().map(Run::perSecond).toList())),
-                    Figure.tenths(Samples.median(row.runs.stream().map(Run::cpuMicros).toList())),
-                    ratio(unit, row.runs, Run::perSecond),
-                    ratio(unit, row.runs, Run::cpuMicros),
-                    Figure.whole(Samples.median(row.compilerPercents)))));
+    rows.forEach((name, row) ->
+        table.row(
+            name,
+            List.of(
+                Figure.whole(Samples.median(row.runs.stream().map(Run::perSecond).toList())),
+                Figure.tenths(Samples.median(row.runs.stream().map(Run::cpuMicros).toList())),
+                ratio(unit, row.runs, Run::perSecond),
+                ratio(unit, row.runs, Run::cpuMicros),
+                Figure.whole(Samples.median(row.compilerPercents)))));
     return table;
   }
 

@@ -33,7 +33,8 @@ class ObservedCommandsTest {
       MULTI;EVAL return(redis.call('ttl',KEYS[1])) 1 @i;APPEND @j x;EXEC
       EVAL redis.call('type',KEYS[1]) 1 @k;EVAL redis.call('decr',KEYS[1]) 1 @l
       SCARD @m;SUNIONSTORE @n @m
-      XREAD BLOCK 1 STREAMS @o $""";
+      XREAD BLOCK 1 STREAMS @o $\
+      """;
 
   private static final int TAGS = 6;
   private static final Pattern COUNTS =

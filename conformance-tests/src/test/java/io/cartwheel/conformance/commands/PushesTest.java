@@ -55,7 +55,8 @@ class PushesTest {
       ZDIFFSTORE @y 2 @y @z;ZREM @z a;ZREMRANGEBYRANK @z 0 0;ZREMRANGEBYSCORE @z 3 3
       ZPOPMIN @z;BZMPOP 0 2 @y @z MAX;ZREMRANGEBYLEX @z - +;GEOADD @z 1 1 a
       GEORADIUS @z 1 1 1 km STORE @y;GEOSEARCHSTORE @y @z FROMMEMBER a BYRADIUS 1 m
-      MULTI;SET @t 1;INCR @t;DEL @t;SET @u 1;EXEC;SET @last v PX 100""";
+      MULTI;SET @t 1;INCR @t;DEL @t;SET @u 1;EXEC;SET @last v PX 100\
+      """;
 
   @TempDir Path directory;
 

@@ -236,16 +236,15 @@ class DamagedFilesTest {
 
   private Thread counterAt(TestNode node) {
     SplittableRandom draws = random.split();
-    return new Thread(
-        () -> {
-          try (RecordingClient client =
-              new RecordingClient("c" + node.port(), List.of(node), log, complaints, draws)) {
-            while (!isOver) {
-              count(client, draws);
-              LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(draws.nextInt(1, 60)));
-            }
-          }
-        });
+    return new Thread(() -> {
+      try (RecordingClient client =
+          new RecordingClient("c" + node.port(), List.of(node), log, complaints, draws)) {
+        while (!isOver) {
+          count(client, draws);
+          LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(draws.nextInt(1, 60)));
+        }
+      }
+    });
   }
 
   private void count(RecordingClient client, SplittableRandom draws) {

@@ -56,12 +56,11 @@ final class Grammar {
     }
     return REFERENCE
         .matcher(choice)
-        .replaceAll(
-            reference ->
-                Stream.generate(() -> draw(reference.group(1), random, computed))
-                    .limit(times(reference.group(2), random))
-                    .map(Matcher::quoteReplacement)
-                    .collect(Collectors.joining(" ")));
+        .replaceAll(reference ->
+            Stream.generate(() -> draw(reference.group(1), random, computed))
+                .limit(times(reference.group(2), random))
+                .map(Matcher::quoteReplacement)
+                .collect(Collectors.joining(" ")));
   }
 
   private static int times(String suffix, SplittableRandom random) {

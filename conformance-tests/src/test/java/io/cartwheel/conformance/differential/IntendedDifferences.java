@@ -105,11 +105,10 @@ final class IntendedDifferences {
   private static String normalized(Pattern number, String reply) {
     return number
         .matcher(reply)
-        .replaceAll(
-            found ->
-                Matcher.quoteReplacement(
-                    found.group().charAt(0)
-                        + Double.toHexString(Double.parseDouble(found.group(1)) + 0.0)));
+        .replaceAll(found ->
+            Matcher.quoteReplacement(
+                found.group().charAt(0)
+                    + Double.toHexString(Double.parseDouble(found.group(1)) + 0.0)));
   }
 
   /** Whether both are aggregates of one kind with the same groups of so many items. */

@@ -80,10 +80,9 @@ class JsonDifferentialTest {
       case "JSON.ARRINSERT" -> {
         int index = Integer.parseInt(command.get(3));
         yield matches.stream()
-            .noneMatch(
-                match ->
-                    match instanceof JsonArray array
-                        && (index < -array.size() || index >= array.size()));
+            .noneMatch(match ->
+                match instanceof JsonArray array
+                    && (index < -array.size() || index >= array.size()));
       }
       // Kvrocks also counts the matches inside a value that it removes.
       case "JSON.DEL", "JSON.CLEAR" ->

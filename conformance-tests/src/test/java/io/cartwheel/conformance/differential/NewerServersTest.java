@@ -121,10 +121,9 @@ class NewerServersTest {
     Set<String> unlisted = commandNames(server.port());
     unlisted.removeAll(commandNames(cluster.node(0).port()));
 
-    unlisted.removeIf(
-        name ->
-            listed.contains("`" + name.replace('|', ' ') + "`")
-                || listed.contains("`" + name.replaceFirst("\\|.*", "") + "`"));
+    unlisted.removeIf(name ->
+        listed.contains("`" + name.replace('|', ' ') + "`")
+            || listed.contains("`" + name.replaceFirst("\\|.*", "") + "`"));
 
     assertEquals(Set.of(), unlisted, "add them to newer-commands.txt");
   }

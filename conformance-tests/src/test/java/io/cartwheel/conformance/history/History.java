@@ -48,9 +48,8 @@ public record History(List<Operation> operations, List<Fault> faults, boolean ha
   /** The operations of each key, in the order of their beginnings. */
   Map<String, List<Operation>> byKey() {
     Map<String, List<Operation>> byKey = new TreeMap<>();
-    operations.forEach(
-        operation ->
-            byKey.computeIfAbsent(operation.key(), key -> new ArrayList<>()).add(operation));
+    operations.forEach(operation ->
+        byKey.computeIfAbsent(operation.key(), key -> new ArrayList<>()).add(operation));
     byKey
         .values()
         .forEach(list -> list.sort((a, b) -> Long.compare(a.beginMicros(), b.beginMicros())));

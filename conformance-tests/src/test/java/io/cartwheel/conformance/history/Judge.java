@@ -12,19 +12,18 @@ public final class Judge {
     List<String> violations = new ArrayList<>();
     history
         .byKey()
-        .forEach(
-            (key, operations) -> {
-              switch (key.substring(0, key.indexOf(':'))) {
-                case "register" -> violations.addAll(Registers.violations(history, operations));
-                case "lock" -> {
-                  violations.addAll(Registers.violations(history, operations));
-                  violations.addAll(Locks.violations(history, operations));
-                }
-                case "cart" -> violations.addAll(Carts.violations(history, operations));
-                case "counter" -> violations.addAll(Counters.violations(history, operations));
-                default -> throw new IllegalArgumentException("no rule for " + key);
-              }
-            });
+        .forEach((key, operations) -> {
+          switch (key.substring(0, key.indexOf(':'))) {
+            case "register" -> violations.addAll(Registers.violations(history, operations));
+            case "lock" -> {
+              violations.addAll(Registers.violations(history, operations));
+              violations.addAll(Locks.violations(history, operations));
+            }
+            case "cart" -> violations.addAll(Carts.violations(history, operations));
+            case "counter" -> violations.addAll(Counters.violations(history, operations));
+            default -> throw new IllegalArgumentException("no rule for " + key);
+          }
+        });
     return violations;
   }
 

@@ -14,17 +14,17 @@ class LinearizabilityTest {
       delimiter = '|',
       textBlock =
           """
-      true  | 0 9 SET a OK; 1 2 GET - OK; 3 4 GET - OK a
-      false | 0 9 SET a OK; 1 2 GET - OK a; 3 4 GET - OK
-      false | 0 1 SET a OK; 2 3 SET b OK; 4 5 GET - OK a
-      true  | 0 1 SET a UNKNOWN; 2 3 SET b OK; 4 5 GET - OK a
-      false | 0 1 SET a REFUSED; 4 5 GET - OK a
-      false | 0 5 SETNX a OK 1; 1 4 SETNX b OK 1
-      true  | 0 5 SETNX a OK 1; 1 4 SETNX b OK 1; 2 3 DEL - OK 1
-      false | 0 5 INCR - OK 1; 1 4 INCR - OK 1
-      true  | 0 1 INCR - UNKNOWN; 2 3 INCR - OK 1; 4 5 INCR - OK 3
-      false | 0 1 INCR - UNKNOWN; 2 3 INCR - OK 3
-      """)
+          true  | 0 9 SET a OK; 1 2 GET - OK; 3 4 GET - OK a
+          false | 0 9 SET a OK; 1 2 GET - OK a; 3 4 GET - OK
+          false | 0 1 SET a OK; 2 3 SET b OK; 4 5 GET - OK a
+          true  | 0 1 SET a UNKNOWN; 2 3 SET b OK; 4 5 GET - OK a
+          false | 0 1 SET a REFUSED; 4 5 GET - OK a
+          false | 0 5 SETNX a OK 1; 1 4 SETNX b OK 1
+          true  | 0 5 SETNX a OK 1; 1 4 SETNX b OK 1; 2 3 DEL - OK 1
+          false | 0 5 INCR - OK 1; 1 4 INCR - OK 1
+          true  | 0 1 INCR - UNKNOWN; 2 3 INCR - OK 1; 4 5 INCR - OK 3
+          false | 0 1 INCR - UNKNOWN; 2 3 INCR - OK 3
+          """)
   void history_isJudgedByItsOrders(boolean isLinearizable, String history) {
     List<Operation> operations =
         Stream.of(history.split("; "))

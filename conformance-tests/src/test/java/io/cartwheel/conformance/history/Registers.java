@@ -183,12 +183,11 @@ final class Registers {
   private boolean isNeither(Operation read, Kind kind) {
     Operation newest = newestBefore(read);
     return writes.stream()
-        .noneMatch(
-            write ->
-                write.kind() == kind
-                    && write != read
-                    && !read.precedes(write)
-                    && !write.precedes(newest));
+        .noneMatch(write ->
+            write.kind() == kind
+                && write != read
+                && !read.precedes(write)
+                && !write.precedes(newest));
   }
 
   /** Of the writes that ended before a read began, the one that began last. */

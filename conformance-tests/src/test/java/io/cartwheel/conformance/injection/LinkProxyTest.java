@@ -196,15 +196,14 @@ class LinkProxyTest {
     }
     proxy.outward(AN_HOUR);
     CompletableFuture<Void> sent =
-        CompletableFuture.runAsync(
-            () -> {
-              try {
-                near.getOutputStream().write(much);
-                near.shutdownOutput();
-              } catch (IOException e) {
-                throw new UncheckedIOException(e);
-              }
-            });
+        CompletableFuture.runAsync(() -> {
+          try {
+            near.getOutputStream().write(much);
+            near.shutdownOutput();
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        });
     Await.quietly("the wire is full", 10_000, () -> proxy.heldBytes() >= DelayLine.MAX_BYTES);
     expectSilence(far);
     assertTrue(proxy.heldBytes() < 2 * DelayLine.MAX_BYTES, proxy.heldBytes() + " bytes held");

@@ -38,11 +38,9 @@ public final class MemoryBudgets {
     if (nodes.stream().allMatch(MemoryBudgets::isIdle)) {
       // Answers are kept for seconds, and a snapshot for minutes if its reader's node has died.
       // A test may have paused the delivery of hints.
-      nodes.forEach(
-          node ->
-              await(
-                  node,
-                  () -> requireFree(info(node, 10_000), Set.of("answers", "elements", "hints"))));
+      nodes.forEach(node ->
+          await(
+              node, () -> requireFree(info(node, 10_000), Set.of("answers", "elements", "hints"))));
     }
   }
 

@@ -97,12 +97,11 @@ public final class Replicas {
       }
     }
     List<String> differences = new ArrayList<>();
-    held.forEach(
-        (key, byOwner) -> {
-          if (byOwner.values().stream().distinct().count() > 1 || byOwner.containsValue(null)) {
-            differences.add(key + " is " + byOwner);
-          }
-        });
+    held.forEach((key, byOwner) -> {
+      if (byOwner.values().stream().distinct().count() > 1 || byOwner.containsValue(null)) {
+        differences.add(key + " is " + byOwner);
+      }
+    });
     return differences;
   }
 

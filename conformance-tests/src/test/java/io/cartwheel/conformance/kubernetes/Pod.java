@@ -27,15 +27,14 @@ record Pod(
         .read("kubectl get pods -l '%s' -o 'jsonpath=%s'".formatted(selector, COLUMNS))
         .lines()
         .map(line -> line.split(",", -1))
-        .map(
-            row ->
-                new Pod(
-                    row[0],
-                    row[1],
-                    row[2],
-                    row[3].replace("containerd://", ""),
-                    row[4].equals("True"),
-                    !row[5].isEmpty()))
+        .map(row ->
+            new Pod(
+                row[0],
+                row[1],
+                row[2],
+                row[3].replace("containerd://", ""),
+                row[4].equals("True"),
+                !row[5].isEmpty()))
         .toList();
   }
 

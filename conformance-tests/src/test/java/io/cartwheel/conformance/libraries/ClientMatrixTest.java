@@ -128,10 +128,8 @@ class ClientMatrixTest {
       assertTrue(
           connections
               .lines()
-              .anyMatch(
-                  line ->
-                      line.contains(" name=" + target.name())
-                          && line.contains(" resp=" + protocol)),
+              .anyMatch(line ->
+                  line.contains(" name=" + target.name()) && line.contains(" resp=" + protocol)),
           connections);
     }
   }

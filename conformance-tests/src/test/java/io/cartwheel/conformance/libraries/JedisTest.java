@@ -103,14 +103,13 @@ class JedisTest {
       for (int t = 0; t < 16; t++) {
         int thread = t;
         done.add(
-            threads.submit(
-                () -> {
-                  for (int i = 0; i < 50; i++) {
-                    pooled.set("jedis:t" + thread, "v" + i);
-                    assertEquals("v" + i, pooled.get("jedis:t" + thread));
-                    pooled.incr("jedis:threads");
-                  }
-                }));
+            threads.submit(() -> {
+              for (int i = 0; i < 50; i++) {
+                pooled.set("jedis:t" + thread, "v" + i);
+                assertEquals("v" + i, pooled.get("jedis:t" + thread));
+                pooled.incr("jedis:threads");
+              }
+            }));
       }
       for (Future<?> one : done) {
         one.get(60, TimeUnit.SECONDS);

@@ -209,12 +209,11 @@ class RedissonTest {
   void atomicLong_isSetByOneOfMany() {
     var tries =
         IntStream.range(0, 10)
-            .mapToObj(
-                i ->
-                    (i % 2 == 0 ? redis : other)
-                        .getAtomicLong(key)
-                        .compareAndSetAsync(0, 7)
-                        .toCompletableFuture())
+            .mapToObj(i ->
+                (i % 2 == 0 ? redis : other)
+                    .getAtomicLong(key)
+                    .compareAndSetAsync(0, 7)
+                    .toCompletableFuture())
             .toList();
 
     assertEquals(1, tries.stream().filter(CompletableFuture::join).count());

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.cartwheel.conformance.kit.LocalCluster;
 import io.cartwheel.conformance.kit.MemoryBudgets;
@@ -14,7 +13,6 @@ import io.cartwheel.conformance.kit.TestCluster;
 import io.cartwheel.conformance.kit.TestNode;
 import java.io.IOException;
 import java.net.Socket;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -147,12 +145,7 @@ class MixedLoadTest {
 
   private static String askLauncher(String script, String... arguments) throws IOException {
     List<String> command =
-        new ArrayList<>(
-            List.of(
-                "bash",
-                "-c",
-                ". deploy/bin/toolchain.sh; " + script,
-                "bash"));
+        new ArrayList<>(List.of("bash", "-c", ". deploy/bin/toolchain.sh; " + script, "bash"));
     command.addAll(List.of(arguments));
     Process shell = new ProcessBuilder(command).directory(LocalCluster.CHECKOUT.toFile()).start();
     return new String(shell.getInputStream().readAllBytes(), UTF_8).trim();
@@ -165,15 +158,14 @@ class MixedLoadTest {
     List<Callable<Integer>> clients = new ArrayList<>();
     for (Action action : actions) {
       SplittableRandom random = seeded.split();
-      clients.add(
-          () -> {
-            int rounds = 0;
-            for (; System.nanoTime() < endNanos; rounds++) {
-              // Most of the load meets at one node.
-              action.run(cluster.node(random.nextBoolean() ? 0 : random.nextInt(3)), random);
-            }
-            return rounds;
-          });
+      clients.add(() -> {
+        int rounds = 0;
+        for (; System.nanoTime() < endNanos; rounds++) {
+          // Most of the load meets at one node.
+          action.run(cluster.node(random.nextBoolean() ? 0 : random.nextInt(3)), random);
+        }
+        return rounds;
+      });
     }
     ExecutorService threads = Executors.newCachedThreadPool();
     try {
@@ -185,12 +177,11 @@ class MixedLoadTest {
       // They tell a lack of memory from a node that was taken for dead.
       cluster
           .nodes()
-          .forEach(
-              node ->
-                  node.log()
-                      .lines()
-                      .filter(line -> !line.contains(" INFO "))
-                      .forEach(System.out::println));
+          .forEach(node ->
+              node.log()
+                  .lines()
+                  .filter(line -> !line.contains(" INFO "))
+                  .forEach(System.out::println));
     }
   }
 

@@ -165,16 +165,15 @@ class SmallHeapTest {
     List<Callable<String>> clients = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
       RawClient client = client(0);
-      clients.add(
-          () -> {
-            for (int times = 0; times < 3; times++) {
-              client.send(mget);
-              client.send("PING");
-              client.skip("*140\r\n".length() + 140L * ("$1048576\r\n".length() + MIB + 2));
-              assertEquals("+PONG", RawClient.shown(client.read()));
-            }
-            return "";
-          });
+      clients.add(() -> {
+        for (int times = 0; times < 3; times++) {
+          client.send(mget);
+          client.send("PING");
+          client.skip("*140\r\n".length() + 140L * ("$1048576\r\n".length() + MIB + 2));
+          assertEquals("+PONG", RawClient.shown(client.read()));
+        }
+        return "";
+      });
     }
     together(clients);
   }
@@ -187,11 +186,10 @@ class SmallHeapTest {
             .getBytes(ISO_8859_1);
     for (int i = 0; i < 30; i++) {
       RawClient client = client(0);
-      threads.submit(
-          () -> {
-            client.sendRaw(most);
-            return null;
-          });
+      threads.submit(() -> {
+        client.sendRaw(most);
+        return null;
+      });
     }
     assertOthersAreServed(servers.get(0));
     assertEquals("+OK", client(0).ask("SET", "upload", "v".repeat(8 * MIB)));
@@ -205,11 +203,10 @@ class SmallHeapTest {
     List<Callable<String>> uploads = new ArrayList<>();
     for (int i = 0; i < 500; i++) {
       RawClient client = client(0);
-      uploads.add(
-          () -> {
-            client.sendRaw(upload);
-            return RawClient.shown(client.read());
-          });
+      uploads.add(() -> {
+        client.sendRaw(upload);
+        return RawClient.shown(client.read());
+      });
     }
     for (String reply : together(uploads)) {
       assertEquals("+OK", reply);
@@ -249,16 +246,15 @@ class SmallHeapTest {
       RawClient reader = client(node);
       reader.send("HGETALL", "hash");
       reader.skip(("*" + 2 * fields + "\r\n").length());
-      readers.add(
-          () -> {
-            BitSet seen = new BitSet();
-            for (int i = 0; i < fields; i++) {
-              int name = Integer.parseInt(RawClient.text(reader.read()));
-              assertEquals("the value of " + name, RawClient.text(reader.read()));
-              seen.set(name);
-            }
-            return seen.cardinality();
-          });
+      readers.add(() -> {
+        BitSet seen = new BitSet();
+        for (int i = 0; i < fields; i++) {
+          int name = Integer.parseInt(RawClient.text(reader.read()));
+          assertEquals("the value of " + name, RawClient.text(reader.read()));
+          seen.set(name);
+        }
+        return seen.cardinality();
+      });
     }
     assertEquals(":1", writer.ask("DEL", "hash"));
     for (Future<Integer> seen : threads.invokeAll(readers)) {

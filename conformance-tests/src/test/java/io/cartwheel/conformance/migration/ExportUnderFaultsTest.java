@@ -136,14 +136,13 @@ class ExportUnderFaultsTest {
       TestNode leaver = cluster.node(1).with("node.name=leaver");
       cluster
           .nodes()
-          .forEach(
-              node ->
-                  node.with(
-                          "cluster.partitions=16",
-                          "keyspaces.default.n=1",
-                          "keyspaces.default.r=1",
-                          "keyspaces.default.w=1")
-                      .start());
+          .forEach(node ->
+              node.with(
+                      "cluster.partitions=16",
+                      "keyspaces.default.n=1",
+                      "keyspaces.default.r=1",
+                      "keyspaces.default.w=1")
+                  .start());
       FaultyCluster.awaitWhole(cluster);
       ask(member.port(), "SET order unpaid");
       try (WayBack export = new WayBack(leaver, target, directory)) {

@@ -35,10 +35,9 @@ record MigrationOracle(Options options, Map<Key, String> foreign, Set<Key> follo
         .flatMap(keys -> keys.keySet().stream())
         .distinct()
         .filter(key -> !isAllowed(key, source.get(key), target.get(key), hasSucceeded))
-        .map(
-            key ->
-                "%n%s: source %.300s, target %.300s, before %s"
-                    .formatted(key, source.get(key), target.get(key), foreign.get(key)))
+        .map(key ->
+            "%n%s: source %.300s, target %.300s, before %s"
+                .formatted(key, source.get(key), target.get(key), foreign.get(key)))
         .toList();
   }
 

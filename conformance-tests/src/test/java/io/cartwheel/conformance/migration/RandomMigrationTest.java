@@ -109,9 +109,8 @@ class RandomMigrationTest {
     cluster = TestCluster.prepare(3, KillTest.PATIENT);
     cluster
         .nodes()
-        .forEach(
-            node ->
-                node.with("cluster.partitions=16", "keyspaces.default.conflicts=newest").start());
+        .forEach(node ->
+            node.with("cluster.partitions=16", "keyspaces.default.conflicts=newest").start());
     FaultyCluster.awaitWhole(cluster);
   }
 

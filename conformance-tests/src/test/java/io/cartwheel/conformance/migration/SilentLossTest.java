@@ -216,13 +216,12 @@ class SilentLossTest extends SourceFixture {
     CompletableFuture<Boolean> scanning = new CompletableFuture<>();
     CompletableFuture<Boolean> deleted = new CompletableFuture<>();
     // The search for temporary keys comes after the subscription, and before any key is read.
-    proxy.route(
-        words -> {
-          if (words.contains("SCAN") && scanning.complete(true)) {
-            deleted.join();
-          }
-          return redis.port();
-        });
+    proxy.route(words -> {
+      if (words.contains("SCAN") && scanning.complete(true)) {
+        deleted.join();
+      }
+      return redis.port();
+    });
     Options replacing = new Options("", List.of(), OnConflict.REPLACE, false);
     try (FollowingExport export = new FollowingExport(cluster.node(0), proxy.url(), replacing)) {
       scanning.get(MigrationKit.WAIT_MILLIS, TimeUnit.MILLISECONDS);

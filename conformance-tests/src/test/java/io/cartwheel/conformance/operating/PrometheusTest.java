@@ -221,13 +221,8 @@ class PrometheusTest {
     assertEquals(
         List.of("CartwheelGatewayWithoutLease"),
         query(firing).stream()
-            .map(
-                alert ->
-                    alert
-                        .getAsJsonObject()
-                        .getAsJsonObject("metric")
-                        .get("alertname")
-                        .getAsString())
+            .map(alert ->
+                alert.getAsJsonObject().getAsJsonObject("metric").get("alertname").getAsString())
             .toList());
   }
 }

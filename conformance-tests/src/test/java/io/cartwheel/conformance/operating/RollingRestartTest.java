@@ -33,11 +33,10 @@ class RollingRestartTest {
 
   @Test
   void killOfADrainedNode_failsNoRequestAtOtherNodes() throws IOException {
-    restartEach(
-        node -> {
-          assertEquals("+OK", node.ask("RING", "DRAIN"));
-          node.kill();
-        });
+    restartEach(node -> {
+      assertEquals("+OK", node.ask("RING", "DRAIN"));
+      node.kill();
+    });
   }
 
   @Test

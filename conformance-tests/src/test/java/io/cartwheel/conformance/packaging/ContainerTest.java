@@ -192,9 +192,8 @@ class ContainerTest {
       Map<String, String> environment = new HashMap<>();
       service
           .map("environment")
-          .forEach(
-              (name, value) ->
-                  environment.put(name, value.text().replaceAll("\\$\\{.*}", PASSWORD)));
+          .forEach((name, value) ->
+              environment.put(name, value.text().replaceAll("\\$\\{.*}", PASSWORD)));
       String[] volume = service.list("volumes").get(0).text().split(":", -1);
       if (volume[0].startsWith("./")) {
         containers.mount(
@@ -274,10 +273,9 @@ class ContainerTest {
       assertEquals(labels, service.at("spec.selector"));
       service
           .list("spec.ports")
-          .forEach(
-              port ->
-                  assertEquals(
-                      port.text("port"), StatefulSet.port(set.container, port.text("targetPort"))));
+          .forEach(port ->
+              assertEquals(
+                  port.text("port"), StatefulSet.port(set.container, port.text("targetPort"))));
     }
     assertEquals(set.manifest.text("spec.serviceName"), services.get(0).text("metadata.name"));
     assertEquals("true", services.get(0).text("spec.publishNotReadyAddresses"));

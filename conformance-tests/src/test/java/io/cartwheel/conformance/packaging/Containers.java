@@ -113,9 +113,8 @@ final class Containers implements AutoCloseable {
             """
                 .formatted(spec.hostname, hosts, volume(spec), image.text("VOLUME")));
     setup.append(mounts.getOrDefault(spec.hostname, ""));
-    spec.cgroup.forEach(
-        (file, text) ->
-            setup.append("echo %s >\"$root/sys/fs/cgroup/%s\"\n".formatted(text, file)));
+    spec.cgroup.forEach((file, text) ->
+        setup.append("echo %s >\"$root/sys/fs/cgroup/%s\"\n".formatted(text, file)));
     Map<String, String> environment = new HashMap<>(image.environment());
     environment.put("HOME", "/nonexistent");
     environment.putAll(spec.environment);

@@ -48,7 +48,8 @@ final class CountingClient {
         Operator.WITH_PASSWORD
             + """
             echo REDISCLI_AUTH=$REDISCLI_AUTH | sudo tee /etc/default/shop >/dev/null
-            sudo systemctl restart counter""");
+            sudo systemctl restart counter\
+            """);
     assertCountsOn();
   }
 

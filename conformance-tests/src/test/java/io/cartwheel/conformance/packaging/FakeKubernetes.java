@@ -46,15 +46,13 @@ final class FakeKubernetes implements AutoCloseable {
             .filter(version -> version.contains("/"))
             .map(FakeKubernetes::group)
             .collect(joining(",", "{\"groups\":[", "]}")));
-    KINDS.forEach(
-        (version, kinds) ->
-            answers.put(
-                root(version),
-                kinds.stream()
-                    .map(FakeKubernetes::resource)
-                    .collect(
-                        joining(
-                            ",", "{\"groupVersion\":\"" + version + "\",\"resources\":[", "]}"))));
+    KINDS.forEach((version, kinds) ->
+        answers.put(
+            root(version),
+            kinds.stream()
+                .map(FakeKubernetes::resource)
+                .collect(
+                    joining(",", "{\"groupVersion\":\"" + version + "\",\"resources\":[", "]}"))));
     server.createContext("/", this::answer);
     server.start();
   }
@@ -97,10 +95,10 @@ final class FakeKubernetes implements AutoCloseable {
     return Files.writeString(
         directory.resolve("kubeconfig"),
         """
-            clusters: [{name: fake, cluster: {server: "http://localhost:%d"}}]
-            contexts: [{name: fake, context: {cluster: fake}}]
-            current-context: fake
-            """
+        clusters: [{name: fake, cluster: {server: "http://localhost:%d"}}]
+        contexts: [{name: fake, context: {cluster: fake}}]
+        current-context: fake
+        """
             .formatted(server.getAddress().getPort()));
   }
 

@@ -219,7 +219,8 @@ final class FirstYear {
     String isRenewed =
         """
         expiry=$(redis-cli %s INFO ring | tr -d '\\r' | sed -n 's/^tls_certificate_expiry://p')
-        [ $((expiry / 1000)) -gt $(date -d '799 days' +%%s) ]""";
+        [ $((expiry / 1000)) -gt $(date -d '799 days' +%%s) ]\
+        """;
     for (int host : operator.members) {
       String member = "--tls --cacert shop/ca.crt -p 6380 -h 10.0.0." + host;
       hosts.await(1, WITH_PASSWORD + isRenewed.formatted(member));

@@ -93,7 +93,8 @@ final class MachineChanges {
         """
         sudo systemctl kill --signal=KILL cartwheel
         sudo systemctl stop cartwheel
-        sudo find /var/lib/cartwheel -mindepth 1 -delete""");
+        sudo find /var/lib/cartwheel -mindepth 1 -delete\
+        """);
     operator.startMember(4);
 
     operator.awaitWholeCluster();

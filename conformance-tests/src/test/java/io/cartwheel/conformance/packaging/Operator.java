@@ -90,8 +90,8 @@ final class Operator {
 
   static String passwordFromSettings() {
     return """
-        export REDISCLI_AUTH=$(sudo sed -n 's/^ *requirepass = "\\(.*\\)"/\\1/p' /etc/cartwheel/gateway.conf)
-        """;
+    export REDISCLI_AUTH=$(sudo sed -n 's/^ *requirepass = "\\(.*\\)"/\\1/p' /etc/cartwheel/gateway.conf)
+    """;
   }
 
   /** Waits until each member serves, and any one of them may stop. */
@@ -103,7 +103,8 @@ final class Operator {
             for n in %s; do
               %2$s INFO ring | grep ^state:ok
               %2$s RING OKTOSTOP | grep -x OK
-            done"""
+            done\
+            """
                 .formatted(
                     members.stream().map(String::valueOf).collect(joining(" ")), memberCli("$n")));
   }
@@ -115,7 +116,8 @@ final class Operator {
         members.last(),
         """
         sudo cartwheel doctor >report || { cat report; false; }
-        ! grep -E '^(members|gateways|settings|security|backup) +WARNING' report | grep -v 'may open only'""");
+        ! grep -E '^(members|gateways|settings|security|backup) +WARNING' report | grep -v 'may open only'\
+        """);
   }
 
   void stopMember(int host) throws Exception {

@@ -140,7 +140,8 @@ final class Rotations {
         while [ "$(<shop/cluster.conf)" = "$plan" ]; do kill -0 $!; sleep 0.02; done
         kill -KILL $!
         wait $! || status=$?
-        [ "$status" = 137 ]"""
+        [ "$status" = 137 ]\
+        """
             .formatted(command));
   }
 

@@ -93,9 +93,8 @@ final class StatefulSet {
   private static String expand(String text, Map<String, String> earlier) {
     return Pattern.compile("\\$\\$|\\$\\((\\w+)\\)")
         .matcher(text)
-        .replaceAll(
-            name ->
-                Matcher.quoteReplacement(name.group(1) == null ? "$" : earlier.get(name.group(1))));
+        .replaceAll(name ->
+            Matcher.quoteReplacement(name.group(1) == null ? "$" : earlier.get(name.group(1))));
   }
 
   private String resolve(Manifest source, int ordinal) {

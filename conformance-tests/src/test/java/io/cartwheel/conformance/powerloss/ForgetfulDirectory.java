@@ -52,12 +52,11 @@ final class ForgetfulDirectory extends ForgetfulNode {
   /** Replaces what had the new name. */
   void rename(String from, String to) {
     Entry entry = new Entry(get(from), ++lastPlace);
-    change(
-        of -> {
-          of.remove(from);
-          of.remove(to);
-          of.put(to, entry);
-        });
+    change(of -> {
+      of.remove(from);
+      of.remove(to);
+      of.put(to, entry);
+    });
   }
 
   private void change(Change change) {

@@ -79,11 +79,10 @@ final class Machines implements AutoCloseable {
 
   @Override
   public void close() {
-    disks.forEach(
-        (node, disk) -> {
-          node.reportOwnEnd();
-          node.end();
-          disk.close();
-        });
+    disks.forEach((node, disk) -> {
+      node.reportOwnEnd();
+      node.end();
+      disk.close();
+    });
   }
 }

@@ -133,16 +133,15 @@ final class ResourceWatch {
    */
   List<String> leaks(int warmUpSamples) {
     List<String> leaks = new ArrayList<>();
-    samples.forEach(
-        (resource, series) -> {
-          Trend trend = Trend.of(series.subList(warmUpSamples, series.size()));
-          String line = resource + " of " + node.port() + ": " + trend + " of " + series;
-          System.out.println(line);
-          if (!trend.levelsOff(
-              resource.tolerance + (resource == Resource.TOMBSTONES ? jobsPerGrace : 0))) {
-            leaks.add(line);
-          }
-        });
+    samples.forEach((resource, series) -> {
+      Trend trend = Trend.of(series.subList(warmUpSamples, series.size()));
+      String line = resource + " of " + node.port() + ": " + trend + " of " + series;
+      System.out.println(line);
+      if (!trend.levelsOff(
+          resource.tolerance + (resource == Resource.TOMBSTONES ? jobsPerGrace : 0))) {
+        leaks.add(line);
+      }
+    });
     return leaks;
   }
 

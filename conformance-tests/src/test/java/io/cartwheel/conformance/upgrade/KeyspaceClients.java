@@ -87,13 +87,12 @@ final class KeyspaceClients {
   }
 
   static void assertSales(Map<String, Integer> sales, TestNode node) {
-    sales.forEach(
-        (prefix, count) -> {
-          String bulk = "$" + count.toString().length() + " " + count;
-          assertEquals(bulk, node.ask("GET", prefix + ":tickets"), prefix);
-          assertEquals(":" + count, node.ask("LLEN", prefix + ":journal"), prefix);
-          assertEquals(bulk, node.ask("JSON.GET", prefix + ":document", ".sold"), prefix);
-        });
+    sales.forEach((prefix, count) -> {
+      String bulk = "$" + count.toString().length() + " " + count;
+      assertEquals(bulk, node.ask("GET", prefix + ":tickets"), prefix);
+      assertEquals(":" + count, node.ask("LLEN", prefix + ":journal"), prefix);
+      assertEquals(bulk, node.ask("JSON.GET", prefix + ":document", ".sold"), prefix);
+    });
   }
 
   /** Writes three times the limit. */

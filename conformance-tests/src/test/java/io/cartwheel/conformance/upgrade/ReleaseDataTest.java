@@ -233,10 +233,8 @@ class ReleaseDataTest {
         60_000,
         () ->
             cluster.nodes().stream()
-                .anyMatch(
-                    node ->
-                        node.ask("INFO", "everything")
-                            .matches("(?s).*transaction_recovered:[1-9].*")));
+                .anyMatch(node ->
+                    node.ask("INFO", "everything").matches("(?s).*transaction_recovered:[1-9].*")));
     try (RawClient client = new RawClient(cluster.node(0).port())) {
       for (int writer = 0; writer < WRITERS; writer++) {
         long count = number(client.call("GET", "count:" + writer));

@@ -161,19 +161,14 @@ final class DefinitionChanges {
       Map<String, T> restored,
       BiFunction<T, T, String> change) {
     List<String> changes = new ArrayList<>();
-    restored.forEach(
-        (name, wanted) -> {
-          T found = present.get(name);
-          if (found == null || (mode != Mode.MERGE && !found.equals(wanted))) {
-            String line =
-                noun
-                    + " "
-                    + name
-                    + " "
-                    + (found == null ? "is created" : change.apply(found, wanted));
-            changes.add(new String(line.getBytes(ISO_8859_1), UTF_8).replaceAll("\\p{C}", "?"));
-          }
-        });
+    restored.forEach((name, wanted) -> {
+      T found = present.get(name);
+      if (found == null || (mode != Mode.MERGE && !found.equals(wanted))) {
+        String line =
+            noun + " " + name + " " + (found == null ? "is created" : change.apply(found, wanted));
+        changes.add(new String(line.getBytes(ISO_8859_1), UTF_8).replaceAll("\\p{C}", "?"));
+      }
+    });
     return changes;
   }
 }

@@ -317,12 +317,11 @@ public record Manifest(
 
   /** The chunks of all segments, and last the definitions. */
   void forEachFile(Visitor<Chunk> visitor) throws IOException {
-    forEachSegment(
-        (index, segment) -> {
-          for (Chunk chunk : segment.chunks()) {
-            visitor.visit(index, chunk);
-          }
-        });
+    forEachSegment((index, segment) -> {
+      for (Chunk chunk : segment.chunks()) {
+        visitor.visit(index, chunk);
+      }
+    });
     visitor.visit(segments, definitions);
   }
 }

@@ -47,15 +47,14 @@ final class TargetKeys {
   /** Why one of them cannot be deleted; null if all can. */
   @Nullable String refusalToDelete(ReadOnlyKeys readOnly) throws IOException {
     List<String> refusals = new ArrayList<>();
-    scan(
-        (database, keys) -> {
-          keys.stream()
-              .map(key -> readOnly.refusalOf(database, key))
-              .filter(Objects::nonNull)
-              .findFirst()
-              .ifPresent(refusals::add);
-          return refusals.isEmpty();
-        });
+    scan((database, keys) -> {
+      keys.stream()
+          .map(key -> readOnly.refusalOf(database, key))
+          .filter(Objects::nonNull)
+          .findFirst()
+          .ifPresent(refusals::add);
+      return refusals.isEmpty();
+    });
     return refusals.isEmpty() ? null : refusals.get(0);
   }
 
@@ -67,22 +66,21 @@ final class TargetKeys {
   long delete(PositionStore positions, UnfitKeys unfit, Listener listener) throws IOException {
     long[] deleted = {0};
     long[] failed = {0};
-    scan(
-        (database, keys) -> {
-          if (!keys.isEmpty()) {
-            unlinkEach(
-                keys,
-                positions,
-                (key, error) -> {
-                  listener.note(
-                      StoredPart.nameOf(new Key(database, key)) + " was not deleted: " + error);
-                  failed[0] += unfit.include(database, key) ? 0 : 1;
-                });
-            deleted[0] += keys.size();
-            listener.onProgress("deleting", Double.NaN, deleted[0]);
-          }
-          return true;
-        });
+    scan((database, keys) -> {
+      if (!keys.isEmpty()) {
+        unlinkEach(
+            keys,
+            positions,
+            (key, error) -> {
+              listener.note(
+                  StoredPart.nameOf(new Key(database, key)) + " was not deleted: " + error);
+              failed[0] += unfit.include(database, key) ? 0 : 1;
+            });
+        deleted[0] += keys.size();
+        listener.onProgress("deleting", Double.NaN, deleted[0]);
+      }
+      return true;
+    });
     return failed[0];
   }
 

@@ -53,19 +53,18 @@ public final class Verifier {
         };
     try (Pipeline<Checked> checks = new Pipeline<>(Pipeline.FILES, onChecked)) {
       String stage = "verifying " + id;
-      manifest.forEachFile(
-          (index, chunk) -> {
-            boolean isDefinitions = index == manifest.segments();
-            if (!isDefinitions && !range.includes(index)) {
-              return;
-            }
-            double fraction = isDefinitions ? 1 : range.fractionAfter(index);
-            long keys = manifest.facts().allKeys() / part.count();
-            listener.onProgress(stage, fraction, (long) (fraction * keys));
-            if (intact.sizeOf(chunk.name()) != chunk.bytes()) {
-              checks.submit(chunk.bytes(), () -> check(chunk));
-            }
-          });
+      manifest.forEachFile((index, chunk) -> {
+        boolean isDefinitions = index == manifest.segments();
+        if (!isDefinitions && !range.includes(index)) {
+          return;
+        }
+        double fraction = isDefinitions ? 1 : range.fractionAfter(index);
+        long keys = manifest.facts().allKeys() / part.count();
+        listener.onProgress(stage, fraction, (long) (fraction * keys));
+        if (intact.sizeOf(chunk.name()) != chunk.bytes()) {
+          checks.submit(chunk.bytes(), () -> check(chunk));
+        }
+      });
       checks.finish();
     }
     return isWhole[0];

@@ -45,10 +45,9 @@ final class BackupChoice {
     Optional<String> chosen = latestBefore(readings.firstKey(), backups);
     if (!chosen.equals(latestBefore(readings.lastKey(), backups))) {
       List<String> meanings = new ArrayList<>();
-      readings.forEach(
-          (time, zone) ->
-              meanings.add(
-                  "in " + zone + " it selects " + latestBefore(time, backups).orElse("no backup")));
+      readings.forEach((time, zone) ->
+          meanings.add(
+              "in " + zone + " it selects " + latestBefore(time, backups).orElse("no backup")));
       throw UserError.usage(
           "option --before is ambiguous: "
               + String.join(", but ", meanings)

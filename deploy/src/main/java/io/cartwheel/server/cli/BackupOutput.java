@@ -15,11 +15,10 @@ final class BackupOutput implements Listener {
 
   @Override
   public void onProgress(String stage, double fraction, long keys) {
-    output.onProgress(
-        () ->
-            Double.isNaN(fraction)
-                ? format("%s: %,d keys", stage, keys)
-                : format("%s: %d %%, %,d keys", stage, (int) (100 * fraction), keys));
+    output.onProgress(() ->
+        Double.isNaN(fraction)
+            ? format("%s: %,d keys", stage, keys)
+            : format("%s: %d %%, %,d keys", stage, (int) (100 * fraction), keys));
   }
 
   @Override

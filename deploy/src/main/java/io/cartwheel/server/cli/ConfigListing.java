@@ -39,9 +39,8 @@ final class ConfigListing {
       nodes()
           .flatMap(node -> Stream.ofNullable(node.values().get(name)))
           .distinct()
-          .map(
-              value ->
-                  new Row(name, value, with(members, name, value), with(gateways, name, value)))
+          .map(value ->
+              new Row(name, value, with(members, name, value), with(gateways, name, value)))
           .forEach(rows::add);
     }
   }
@@ -98,13 +97,12 @@ final class ConfigListing {
   String json() {
     List<Map<String, Object>> objects =
         rows.stream()
-            .map(
-                row ->
-                    Map.<String, Object>of(
-                        "setting", row.setting,
-                        "value", row.value,
-                        "members", row.members,
-                        "gateways", row.gateways))
+            .map(row ->
+                Map.<String, Object>of(
+                    "setting", row.setting,
+                    "value", row.value,
+                    "members", row.members,
+                    "gateways", row.gateways))
             .toList();
     return ConfigValueFactory.fromAnyRef(objects).render(ConfigRenderOptions.concise());
   }

@@ -74,13 +74,12 @@ final class ConfigRollout {
     requireNotRefusedByAll(outcomes);
     survey
         .silentMembers()
-        .forEach(
-            (name, reason) ->
-                outcomes.put(
-                    name,
-                    new Outcome(
-                        State.INCOMPLETE,
-                        "not reached (" + reason + "); run this again when it is back")));
+        .forEach((name, reason) ->
+            outcomes.put(
+                name,
+                new Outcome(
+                    State.INCOMPLETE,
+                    "not reached (" + reason + "); run this again when it is back")));
     boolean isComplete = report(outcomes);
     reportGateways(survey);
     return isComplete;

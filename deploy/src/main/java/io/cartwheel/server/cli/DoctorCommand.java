@@ -88,16 +88,15 @@ final class DoctorCommand implements Callable<Integer> {
 
   private static String text(Map<String, List<Finding>> checks, Survey survey) {
     StringBuilder text = new StringBuilder();
-    checks.forEach(
-        (check, findings) -> {
-          if (findings.isEmpty()) {
-            text.append(row(check, "ok", ""));
-          }
-          for (Finding finding : findings) {
-            text.append(row(check, finding.severity().name(), finding.problem()));
-            text.append(row("", "", "-> " + finding.advice()));
-          }
-        });
+    checks.forEach((check, findings) -> {
+      if (findings.isEmpty()) {
+        text.append(row(check, "ok", ""));
+      }
+      for (Finding finding : findings) {
+        text.append(row(check, finding.severity().name(), finding.problem()));
+        text.append(row("", "", "-> " + finding.advice()));
+      }
+    });
     return "%s\n%sfailures: %d, warnings: %d"
         .formatted(
             text,
@@ -112,17 +111,16 @@ final class DoctorCommand implements Callable<Integer> {
 
   private static String json(Map<String, List<Finding>> checks) {
     List<Map<String, String>> objects = new ArrayList<>();
-    checks.forEach(
-        (check, findings) -> {
-          for (Finding finding : findings) {
-            objects.add(
-                Map.of(
-                    "check", check,
-                    "severity", finding.severity().name().toLowerCase(Locale.ROOT),
-                    "problem", finding.problem(),
-                    "advice", finding.advice()));
-          }
-        });
+    checks.forEach((check, findings) -> {
+      for (Finding finding : findings) {
+        objects.add(
+            Map.of(
+                "check", check,
+                "severity", finding.severity().name().toLowerCase(Locale.ROOT),
+                "problem", finding.problem(),
+                "advice", finding.advice()));
+      }
+    });
     return ConfigValueFactory.fromAnyRef(objects).render(ConfigRenderOptions.concise());
   }
 

@@ -96,11 +96,10 @@ final class ExportCommand implements Callable<Integer> {
     }
     LiveCopy copy = new LiveCopy(what(options.selection(Selection.ALL)), report, () -> true);
     return new Foreground(output, report)
-        .run(
-            () -> {
-              copy.run(() -> new RdbFileSink(path, report));
-              return summarize();
-            });
+        .run(() -> {
+          copy.run(() -> new RdbFileSink(path, report));
+          return summarize();
+        });
   }
 
   private int toRedis() throws IOException {
@@ -136,11 +135,10 @@ final class ExportCommand implements Callable<Integer> {
             foreground::isSignalled);
     foreground.finishOnSignalWhile(export::canFinish);
     foreground.addToProgress(export::describe);
-    return foreground.run(
-        () -> {
-          export.run();
-          return summarize();
-        });
+    return foreground.run(() -> {
+      export.run();
+      return summarize();
+    });
   }
 
   private LiveCopy.Options what(Selection selection) {

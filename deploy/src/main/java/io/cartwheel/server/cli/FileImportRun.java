@@ -50,20 +50,19 @@ record FileImportRun(
                   .reportingTo(options.keptKeys(target, report));
         };
     return new Foreground(output, report)
-        .run(
-            () -> {
-              FileImport job = new FileImport(what, scratch, report);
-              if (!isDryRun) {
-                job.handlingExtraKeysOf(target, options.deletesExtra());
-              }
-              boolean showsCluster = showsCluster(target);
-              job.requireWritable(readOnlyKeysOf(target));
-              job.run(sink);
-              if (showsCluster && !job.isFromRedisCluster()) {
-                report.warn("the file seems to be a single Redis's, but " + ClusterMode.ADVICE);
-              }
-              return output.summarize(report.describe(new Status()), isDryRun);
-            });
+        .run(() -> {
+          FileImport job = new FileImport(what, scratch, report);
+          if (!isDryRun) {
+            job.handlingExtraKeysOf(target, options.deletesExtra());
+          }
+          boolean showsCluster = showsCluster(target);
+          job.requireWritable(readOnlyKeysOf(target));
+          job.run(sink);
+          if (showsCluster && !job.isFromRedisCluster()) {
+            report.warn("the file seems to be a single Redis's, but " + ClusterMode.ADVICE);
+          }
+          return output.summarize(report.describe(new Status()), isDryRun);
+        });
   }
 
   private boolean showsCluster(ServerUrl target) throws IOException {

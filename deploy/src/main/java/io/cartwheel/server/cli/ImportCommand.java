@@ -316,18 +316,13 @@ final class ImportCommand implements Callable<Integer> {
                 options.keysPerSecond(Verification.USUAL_KEYS_PER_SECOND)),
             report);
     return new Foreground(output, report)
-        .run(
-            () -> {
-              verification.run(output::print);
-              output.note(
-                  MigrationOutput.format(
-                      "keys compared: %,d; different: %,d; changing, so not verified: %,d",
-                      verification.compared(),
-                      verification.differences(),
-                      verification.changing()));
-              return verification.differences() + verification.changing() == 0
-                  ? 0
-                  : UserError.OTHER;
-            });
+        .run(() -> {
+          verification.run(output::print);
+          output.note(
+              MigrationOutput.format(
+                  "keys compared: %,d; different: %,d; changing, so not verified: %,d",
+                  verification.compared(), verification.differences(), verification.changing()));
+          return verification.differences() + verification.changing() == 0 ? 0 : UserError.OTHER;
+        });
   }
 }

@@ -197,11 +197,10 @@ final class LocalCommand implements Callable<Integer> {
     for (LocalNode node : started) {
       node.process()
           .onExit()
-          .thenAccept(
-              process -> {
-                sayDied(node, process);
-                left.countDown();
-              });
+          .thenAccept(process -> {
+            sayDied(node, process);
+            left.countDown();
+          });
     }
     awaitEnd(left);
     if (!stopping) {

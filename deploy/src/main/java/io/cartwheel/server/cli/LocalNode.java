@@ -284,9 +284,8 @@ final class LocalNode {
     return client
         .text("RING", "KEYSPACE", "STATUS")
         .lines()
-        .anyMatch(
-            line ->
-                line.contains("step=done")
-                    && (line.contains("own-file=same") || line.contains("source=commands")));
+        .anyMatch(line ->
+            line.contains("step=done")
+                && (line.contains("own-file=same") || line.contains("source=commands")));
   }
 }

@@ -26,15 +26,14 @@ public record ReportedCredentials(
   /** Empty for a release before 1.7.0. */
   public static Optional<ReportedCredentials> ofInfo(Map<String, String> info) {
     return Optional.ofNullable(info.get(SECRET))
-        .map(
-            secret ->
-                new ReportedCredentials(
-                    secret,
-                    info.getOrDefault(PASSWORD, ""),
-                    Stream.of(info.getOrDefault(AUTHORITIES, "").split(",", -1))
-                        .filter(one -> !one.isEmpty())
-                        .toList(),
-                    info.getOrDefault(ISSUER, "")));
+        .map(secret ->
+            new ReportedCredentials(
+                secret,
+                info.getOrDefault(PASSWORD, ""),
+                Stream.of(info.getOrDefault(AUTHORITIES, "").split(",", -1))
+                    .filter(one -> !one.isEmpty())
+                    .toList(),
+                info.getOrDefault(ISSUER, "")));
   }
 
   public Map<String, String> toInfo() {

@@ -19,14 +19,13 @@ record CacheStatus(String name, long bytes, long limitBytes, long hits, long mis
   static List<CacheStatus> of(Keyspaces keyspaces, ToLongFunction<String> metrics) {
     return keyspaces.all().stream()
         .filter(Keyspace::isCache)
-        .map(
-            cache ->
-                new CacheStatus(
-                    cache.name(),
-                    metrics.applyAsLong(EvictionMetrics.name(cache.name(), "size")),
-                    cache.options().maxSizeBytes(),
-                    metrics.applyAsLong(EvictionMetrics.name(cache.name(), "hits")),
-                    metrics.applyAsLong(EvictionMetrics.name(cache.name(), "misses"))))
+        .map(cache ->
+            new CacheStatus(
+                cache.name(),
+                metrics.applyAsLong(EvictionMetrics.name(cache.name(), "size")),
+                cache.options().maxSizeBytes(),
+                metrics.applyAsLong(EvictionMetrics.name(cache.name(), "hits")),
+                metrics.applyAsLong(EvictionMetrics.name(cache.name(), "misses"))))
         .toList();
   }
 

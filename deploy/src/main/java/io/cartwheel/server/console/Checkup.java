@@ -47,13 +47,12 @@ record Checkup(int failures, int warnings, List<Item> findings) {
 
   static Checkup of(Map<String, List<Finding>> checks) {
     List<Item> all = new ArrayList<>();
-    checks.forEach(
-        (check, findings) -> {
-          for (Finding found : findings) {
-            boolean isFailure = found.severity() == Severity.FAILURE;
-            all.add(new Item(check, isFailure, found.problem(), found.advice()));
-          }
-        });
+    checks.forEach((check, findings) -> {
+      for (Finding found : findings) {
+        boolean isFailure = found.severity() == Severity.FAILURE;
+        all.add(new Item(check, isFailure, found.problem(), found.advice()));
+      }
+    });
     all.sort(Comparator.comparing(item -> !item.isFailure));
     int failures = (int) all.stream().filter(Item::isFailure).count();
     return new Checkup(failures, all.size() - failures, all.stream().limit(MAX_FINDINGS).toList());

@@ -104,10 +104,9 @@ record ClusterHealth(Level level, String summary, List<String> findings) {
     boolean servesAll =
         problems.isEmpty()
             && members.stream()
-                .noneMatch(
-                    node ->
-                        node.reachable()
-                            && node.state().conditions().stream().anyMatch(ClusterHealth::isFault));
+                .noneMatch(node ->
+                    node.reachable()
+                        && node.state().conditions().stream().anyMatch(ClusterHealth::isFault));
     add(
         problems,
         members,

@@ -75,10 +75,8 @@ public final class NodeReporter implements Inspector.Reporter {
     RingView ring = node.ring();
     String paused = yesOrNo(ring.hints().isPaused());
     List<Map<String, String>> hints = new ArrayList<>();
-    hintCounts.forEach(
-        (target, count) ->
-            hints.add(
-                Map.of("target", target.value(), "count", count.toString(), "paused", paused)));
+    hintCounts.forEach((target, count) ->
+        hints.add(Map.of("target", target.value(), "count", count.toString(), "paused", paused)));
     return new PeerSurvey.Report(
         ring.self().value(),
         InfoSections.fieldsOf(node, "server", "clients", "memory", "ring"),

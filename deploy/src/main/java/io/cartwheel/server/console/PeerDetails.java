@@ -39,17 +39,16 @@ record PeerDetails(Inspector inspector) implements PeerSurvey.Peers {
       Map<String, String> memberByGateway, Consumer<Queue<SortedMap<NodeName, byte[]>>> done) {
     Queue<SortedMap<NodeName, byte[]>> answers = new ConcurrentLinkedQueue<>();
     AtomicInteger awaited = new AtomicInteger(memberByGateway.size());
-    memberByGateway.forEach(
-        (gateway, member) ->
-            inspector.reports(
-                Reports.DETAILS_OF + gateway,
-                List.of(new NodeName(member)),
-                answer -> {
-                  answers.add(answer);
-                  if (awaited.decrementAndGet() == 0) {
-                    done.accept(answers);
-                  }
-                }));
+    memberByGateway.forEach((gateway, member) ->
+        inspector.reports(
+            Reports.DETAILS_OF + gateway,
+            List.of(new NodeName(member)),
+            answer -> {
+              answers.add(answer);
+              if (awaited.decrementAndGet() == 0) {
+                done.accept(answers);
+              }
+            }));
   }
 
   private static Collection<Report> parse(SortedMap<NodeName, byte[]> answers) {

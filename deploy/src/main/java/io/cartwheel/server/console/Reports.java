@@ -134,13 +134,12 @@ final class Reports {
   /** Leaves out the answers that are not of this type. */
   static <T> SortedMap<String, T> parse(Map<NodeName, byte[]> answers, Class<T> type) {
     SortedMap<String, T> reports = new TreeMap<>();
-    answers.forEach(
-        (node, json) -> {
-          T report = Json.read(json, type);
-          if (report != null) {
-            reports.put(node.value(), report);
-          }
-        });
+    answers.forEach((node, json) -> {
+      T report = Json.read(json, type);
+      if (report != null) {
+        reports.put(node.value(), report);
+      }
+    });
     return reports;
   }
 }

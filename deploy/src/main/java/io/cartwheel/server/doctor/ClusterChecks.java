@@ -96,12 +96,11 @@ final class ClusterChecks {
         .filter(node -> node.name().equals(name))
         .map(NodeReport::info)
         .filter(info -> info.number("members_reachable") + down < info.number("members"))
-        .map(
-            info ->
-                failure(
-                    "%s reaches only %d of %d members"
-                        .formatted(name, info.number("members_reachable"), info.number("members")),
-                    "Check peer.announce and the firewall; the log names refused handshakes."))
+        .map(info ->
+            failure(
+                "%s reaches only %d of %d members"
+                    .formatted(name, info.number("members_reachable"), info.number("members")),
+                "Check peer.announce and the firewall; the log names refused handshakes."))
         .toList();
   }
 

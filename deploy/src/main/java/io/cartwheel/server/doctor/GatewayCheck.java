@@ -33,12 +33,11 @@ final class GatewayCheck {
     survey
         .gateways()
         .unchecked()
-        .forEach(
-            (name, reason) ->
-                findings.add(
-                    Finding.warning(
-                        "gateway %s could not be checked (%s)".formatted(name, reason),
-                        "Look at its log. The doctor needs the right to RING GATEWAYS, and members of its own release. Or run it at that gateway.")));
+        .forEach((name, reason) ->
+            findings.add(
+                Finding.warning(
+                    "gateway %s could not be checked (%s)".formatted(name, reason),
+                    "Look at its log. The doctor needs the right to RING GATEWAYS, and members of its own release. Or run it at that gateway.")));
     return findings;
   }
 
@@ -46,12 +45,11 @@ final class GatewayCheck {
     return Stream.of(Condition.NO_LEASE, Condition.NO_QUORUM)
         .filter(gateway.state()::has)
         .limit(1)
-        .map(
-            condition ->
-                Finding.failure(
-                    "gateway %s cannot serve all requests: %s"
-                        .formatted(gateway.name(), gateway.state().reason(condition)),
-                    condition.advice()))
+        .map(condition ->
+            Finding.failure(
+                "gateway %s cannot serve all requests: %s"
+                    .formatted(gateway.name(), gateway.state().reason(condition)),
+                condition.advice()))
         .toList();
   }
 
@@ -101,12 +99,11 @@ final class GatewayCheck {
         .filter(line -> line.number("newest-version") < DataFormat.SUPPORTED.newest())
         .map(line -> line.text("name"))
         .distinct()
-        .map(
-            gateway ->
-                Finding.warning(
-                    "gateway %s does not support cluster version %d"
-                        .formatted(gateway, DataFormat.SUPPORTED.newest()),
-                    "Upgrade it before RING UPGRADE FINALIZE, which would disconnect it."))
+        .map(gateway ->
+            Finding.warning(
+                "gateway %s does not support cluster version %d"
+                    .formatted(gateway, DataFormat.SUPPORTED.newest()),
+                "Upgrade it before RING UPGRADE FINALIZE, which would disconnect it."))
         .forEach(findings::add);
     return findings;
   }

@@ -36,24 +36,22 @@ final class LockoutCheck {
           .filter(field -> field.getKey().startsWith(FIELD))
           .map(field -> Fields.ofInfoValue(field.getValue()))
           .filter(isWanted)
-          .forEach(
-              peer ->
-                  refusersByPeer
-                      .computeIfAbsent(subject(peer), any -> new TreeSet<>())
-                      .add(node.name()));
+          .forEach(peer ->
+              refusersByPeer
+                  .computeIfAbsent(subject(peer), any -> new TreeSet<>())
+                  .add(node.name()));
     }
     List<Finding> findings = new ArrayList<>();
-    refusersByPeer.forEach(
-        (peer, refusers) ->
-            findings.add(
-                Finding.warning(
-                    "%s is locked out: its handshakes with %s fail"
-                        .formatted(peer, String.join(", ", refusers)),
-                    "The log of "
-                        + refusers.first()
-                        + " says why. Give it the present secret, certificate and release: install its"
-                        + " current folder, and see cartwheel rotate status DIR. If it is meant to stay out,"
-                        + " stop it or close the peer ports to it.")));
+    refusersByPeer.forEach((peer, refusers) ->
+        findings.add(
+            Finding.warning(
+                "%s is locked out: its handshakes with %s fail"
+                    .formatted(peer, String.join(", ", refusers)),
+                "The log of "
+                    + refusers.first()
+                    + " says why. Give it the present secret, certificate and release: install its"
+                    + " current folder, and see cartwheel rotate status DIR. If it is meant to stay out,"
+                    + " stop it or close the peer ports to it.")));
     return findings;
   }
 

@@ -58,11 +58,9 @@ public final class PrefixCheck {
     }
     try {
       return search(node, prefix, database)
-          .map(
-              result ->
-                  Finding.warning(
-                      subject + result,
-                      "Check its spelling, unless its keys are yet to be written."));
+          .map(result ->
+              Finding.warning(
+                  subject + result, "Check its spelling, unless its keys are yet to be written."));
     } catch (ErrorReplyException refused) {
       return Optional.empty();
     }

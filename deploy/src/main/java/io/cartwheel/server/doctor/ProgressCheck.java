@@ -37,9 +37,8 @@ final class ProgressCheck {
           nodesByReason.computeIfAbsent(reason, any -> new ArrayList<>()).add(node.name());
         }
       }
-      nodesByReason.forEach(
-          (reason, nodes) ->
-              findings.add(Finding.warning(subject(nodes) + " " + reason, condition.advice())));
+      nodesByReason.forEach((reason, nodes) ->
+          findings.add(Finding.warning(subject(nodes) + " " + reason, condition.advice())));
     }
     return findings;
   }

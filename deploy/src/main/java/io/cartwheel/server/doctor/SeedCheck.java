@@ -30,14 +30,12 @@ final class SeedCheck {
       }
     }
     List<Finding> findings = new ArrayList<>();
-    namesBySeeds.forEach(
-        (seeds, names) ->
-            findings.add(
-                Finding.warning(
-                    "no member stays at the seeds of %s: %s"
-                        .formatted(String.join(", ", names), seeds),
-                    "With an empty disk, such a member can only wait until another calls it. "
-                        + ADVICE)));
+    namesBySeeds.forEach((seeds, names) ->
+        findings.add(
+            Finding.warning(
+                "no member stays at the seeds of %s: %s".formatted(String.join(", ", names), seeds),
+                "With an empty disk, such a member can only wait until another calls it. "
+                    + ADVICE)));
     return findings;
   }
 

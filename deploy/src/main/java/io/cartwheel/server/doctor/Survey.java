@@ -70,9 +70,8 @@ public record Survey(
       pool.shutdownNow();
     }
     Map<String, Address> addresses = new TreeMap<>();
-    ring.forEach(
-        line ->
-            addresses.computeIfAbsent(line.text("name"), name -> Address.parse(line.text("resp"))));
+    ring.forEach(line ->
+        addresses.computeIfAbsent(line.text("name"), name -> Address.parse(line.text("resp"))));
     addresses.put(nodes.get(0).name(), first);
     GatewaySurvey gateways =
         nodes.size() == 1 && nodes.get(0).isGateway()
@@ -143,12 +142,10 @@ public record Survey(
     return nodes.stream()
         .filter(node -> !node.info().text("scrub_age_ms").isEmpty())
         .max(Comparator.comparingLong(node -> node.info().number("scrub_age_ms")))
-        .map(
-            node ->
-                "oldest scrub: %d h, at %s\n"
-                    .formatted(
-                        TimeUnit.MILLISECONDS.toHours(node.info().number("scrub_age_ms")),
-                        node.name()))
+        .map(node ->
+            "oldest scrub: %d h, at %s\n"
+                .formatted(
+                    TimeUnit.MILLISECONDS.toHours(node.info().number("scrub_age_ms")), node.name()))
         .orElse("");
   }
 

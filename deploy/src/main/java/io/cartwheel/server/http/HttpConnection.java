@@ -194,14 +194,13 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     startDeadline();
     channel
         .writeAndFlush(message)
-        .addListener(
-            sent -> {
-              if (keepAlive && sent.isSuccess()) {
-                isAnswering = false;
-              } else {
-                close();
-              }
-            });
+        .addListener(sent -> {
+          if (keepAlive && sent.isSuccess()) {
+            isAnswering = false;
+          } else {
+            close();
+          }
+        });
   }
 
   private void startDeadline() {

@@ -228,15 +228,14 @@ public final class Installer {
     Path file = machine.resolve(Units.SOCKET_DROP_IN);
     Optional<String> before =
         Files.exists(file) ? Optional.of(Files.readString(file)) : Optional.empty();
-    undo.push(
-        () -> {
-          if (before.isPresent()) {
-            Files.writeString(file, before.get());
-          } else {
-            Files.deleteIfExists(file);
-          }
-          services.reload();
-        });
+    undo.push(() -> {
+      if (before.isPresent()) {
+        Files.writeString(file, before.get());
+      } else {
+        Files.deleteIfExists(file);
+      }
+      services.reload();
+    });
     Files.createDirectories(Objects.requireNonNull(file.getParent()));
     Files.writeString(file, text);
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));

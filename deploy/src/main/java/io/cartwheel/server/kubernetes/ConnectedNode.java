@@ -31,23 +31,21 @@ public final class ConnectedNode implements PodNode {
 
   @Override
   public Status status() throws IOException {
-    return run(
-        node ->
-            new Status(
-                ReportedState.ofInfo(node.text("INFO", "ring")),
-                members(node.text("RING", "NODES")),
-                ReportedKeyspaces.read(node).all().stream().mapToInt(Keyspace::n).max().orElse(1)));
+    return run(node ->
+        new Status(
+            ReportedState.ofInfo(node.text("INFO", "ring")),
+            members(node.text("RING", "NODES")),
+            ReportedKeyspaces.read(node).all().stream().mapToInt(Keyspace::n).max().orElse(1)));
   }
 
   private static List<Seat> members(String nodes) {
     return Replies.pairs(nodes).stream()
         .filter(line -> !"waiting".equals(line.get("status")))
-        .map(
-            line ->
-                new Seat(
-                    line.getOrDefault("name", ""),
-                    "yes".equals(line.get("self")),
-                    "leaving".equals(line.get("status"))))
+        .map(line ->
+            new Seat(
+                line.getOrDefault("name", ""),
+                "yes".equals(line.get("self")),
+                "leaving".equals(line.get("status"))))
         .toList();
   }
 
@@ -81,18 +79,17 @@ public final class ConnectedNode implements PodNode {
 
   /** The subcommand's error if it has this code; empty for OK. */
   private String refusalOf(String subcommand, String code) throws IOException {
-    return run(
-        node -> {
-          try {
-            node.text("RING", subcommand);
-            return "";
-          } catch (ErrorReplyException error) {
-            if (error.code().equals(code)) {
-              return error.text();
-            }
-            throw error;
-          }
-        });
+    return run(node -> {
+      try {
+        node.text("RING", subcommand);
+        return "";
+      } catch (ErrorReplyException error) {
+        if (error.code().equals(code)) {
+          return error.text();
+        }
+        throw error;
+      }
+    });
   }
 
   private static String withoutCode(String error) {

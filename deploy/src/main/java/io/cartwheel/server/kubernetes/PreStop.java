@@ -175,11 +175,10 @@ public final class PreStop {
 
   /** A drained member is not ready either, but still counts for the quorums of its keys. */
   private static @Nullable String outage(NodeState state) {
-    return state.firstReason(
-        condition ->
-            condition.severity() == Severity.UNAVAILABLE
-                || condition == Condition.STARTING
-                || condition == Condition.STOPPING);
+    return state.firstReason(condition ->
+        condition.severity() == Severity.UNAVAILABLE
+            || condition == Condition.STARTING
+            || condition == Condition.STOPPING);
   }
 
   private @Nullable String handOver(Seat own, Status status, List<String> surplus)

@@ -131,11 +131,10 @@ final class SnapshotFile implements Migrations.Snapshot {
     }
 
     RdbRecord.Key watching(RdbRecord.Key key) {
-      return key.withValue(
-          () -> {
-            check();
-            return key.value().next();
-          });
+      return key.withValue(() -> {
+        check();
+        return key.value().next();
+      });
     }
 
     private void check() throws IOException {

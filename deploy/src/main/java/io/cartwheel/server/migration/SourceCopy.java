@@ -192,9 +192,8 @@ final class SourceCopy {
     KeptKeys kept = keptKeysOf(started);
     scan = started;
     SortSpace sortSpace = new SortSpace(host.directory(), host.hasDiskSpace());
-    started.run(
-        () ->
-            new BatchSink(target.stream(SCAN_STREAM), limits, sortSpace, report).reportingTo(kept));
+    started.run(() ->
+        new BatchSink(target.stream(SCAN_STREAM), limits, sortSpace, report).reportingTo(kept));
     Source.requireStableSlots(masters);
   }
 

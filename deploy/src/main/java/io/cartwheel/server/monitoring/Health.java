@@ -48,12 +48,9 @@ public final class Health implements NodeState {
 
   /** For a process whose node is stopped for a salvage: it is live, and can do nothing else. */
   public static Handler whileSalvaging() {
-    return Handler.immediate(
-        request ->
-            answer(
-                request.path().equals("/health/live")
-                    ? null
-                    : "the node is salvaging damaged files"));
+    return Handler.immediate(request ->
+        answer(
+            request.path().equals("/health/live") ? null : "the node is salvaging damaged files"));
   }
 
   /** The ports for clients are open. */

@@ -127,13 +127,12 @@ final class RegistryCollector implements MultiCollector {
     String prefix = metric.name().substring(0, metric.name().indexOf('<'));
     String suffix = metric.name().substring(metric.name().indexOf('>') + 1);
     List<Series> found = new ArrayList<>();
-    registered.forEach(
-        (name, source) -> {
-          if (name.startsWith(prefix) && name.endsWith(suffix)) {
-            String value = name.substring(prefix.length(), name.length() - suffix.length());
-            found.add(new Series(Labels.of(label, value), source));
-          }
-        });
+    registered.forEach((name, source) -> {
+      if (name.startsWith(prefix) && name.endsWith(suffix)) {
+        String value = name.substring(prefix.length(), name.length() - suffix.length());
+        found.add(new Series(Labels.of(label, value), source));
+      }
+    });
     return found;
   }
 }

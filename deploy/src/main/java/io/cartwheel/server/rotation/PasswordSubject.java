@@ -48,11 +48,10 @@ final class PasswordSubject implements Subject {
     known.add(Fingerprint.ofSecret(credentials.password().current()));
     survey.acceptedPasswords().stream().filter(survey::doAllAccept).forEach(known::add);
     return survey.nodes().stream()
-        .filter(
-            node ->
-                node.credentials()
-                    .filter(has -> !node.requiresLogin() || !known.contains(has.password()))
-                    .isPresent())
+        .filter(node ->
+            node.credentials()
+                .filter(has -> !node.requiresLogin() || !known.contains(has.password()))
+                .isPresent())
         .map(node -> new Lack(node, "lets its clients in with another password, or none", true))
         .toList();
   }

@@ -276,20 +276,19 @@ public final class Rotation {
       output.accept(
           "\nWhat remains:" + lacks.stream().map(lack -> "\n  " + lack).collect(joining()));
     }
-    surveys.forEach(
-        (site, survey) -> {
-          var folders =
-              survey.nodes().stream()
-                  .filter(node -> lacks.stream().anyMatch(lack -> lack.node().equals(node)))
-                  .filter(node -> !node.isOfEarlierRelease())
-                  .map(NodeView::planned)
-                  .filter(Objects::nonNull)
-                  .distinct()
-                  .toList();
-          if (!folders.isEmpty()) {
-            output.accept("\n" + site.directory().stepsFor(folders).stripTrailing());
-          }
-        });
+    surveys.forEach((site, survey) -> {
+      var folders =
+          survey.nodes().stream()
+              .filter(node -> lacks.stream().anyMatch(lack -> lack.node().equals(node)))
+              .filter(node -> !node.isOfEarlierRelease())
+              .map(NodeView::planned)
+              .filter(Objects::nonNull)
+              .distinct()
+              .toList();
+      if (!folders.isEmpty()) {
+        output.accept("\n" + site.directory().stepsFor(folders).stripTrailing());
+      }
+    });
   }
 
   private boolean isAnyAt(Subject subject, Stage stage) {

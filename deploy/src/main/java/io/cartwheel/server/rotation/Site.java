@@ -38,17 +38,16 @@ record Site(OpenDirectory directory, List<OpenDirectory> linked, Logins logins) 
     Map<PlannedNode, MemberReport> reports = new ConcurrentHashMap<>();
     Map<PlannedNode, IOException> failures = new ConcurrentHashMap<>();
     directory.plan().members().stream()
-        .map(
-            member ->
-                CompletableFuture.runAsync(
-                    () -> {
-                      try (NodeClient client = connect(member)) {
-                        reports.put(member, MemberReport.read(client));
-                      } catch (IOException e) {
-                        failures.put(member, e);
-                      }
-                    },
-                    task -> new Thread(task, "survey").start()))
+        .map(member ->
+            CompletableFuture.runAsync(
+                () -> {
+                  try (NodeClient client = connect(member)) {
+                    reports.put(member, MemberReport.read(client));
+                  } catch (IOException e) {
+                    failures.put(member, e);
+                  }
+                },
+                task -> new Thread(task, "survey").start()))
         .toList()
         .forEach(CompletableFuture::join);
     return Survey.of(directory.plan(), reports, failures);

@@ -60,12 +60,11 @@ record Survey(
     nodes.addAll(gateways(plan, reports.values()));
     long sites = reports.values().stream().mapToLong(MemberReport::sites).max().orElse(0);
     Map<PlannedNode, List<String>> passwords = new HashMap<>();
-    reports.forEach(
-        (member, report) -> {
-          if (report.isInMajority()) {
-            passwords.put(member, report.passwords());
-          }
-        });
+    reports.forEach((member, report) -> {
+      if (report.isInMajority()) {
+        passwords.put(member, report.passwords());
+      }
+    });
     return new Survey(nodes, sites, passwords, reports.isEmpty() ? rejection : null);
   }
 
@@ -90,10 +89,8 @@ record Survey(
     for (MemberReport report : reports) {
       report
           .gateways()
-          .forEach(
-              (name, gateway) ->
-                  connected.merge(
-                      name, gateway, (one, other) -> one.info().isEmpty() ? other : one));
+          .forEach((name, gateway) ->
+              connected.merge(name, gateway, (one, other) -> one.info().isEmpty() ? other : one));
     }
     return connected;
   }
@@ -102,13 +99,11 @@ record Survey(
     List<PlannedNode> planned = plan.nodes().stream().filter(node -> !node.isMember()).toList();
     List<NodeView> views = new ArrayList<>();
     connectedGateways(reports)
-        .forEach(
-            (name, gateway) -> {
-              String machine = name.replaceFirst(SUFFIX, "");
-              PlannedNode entry = entryOf(planned, machine, gateway);
-              views.add(
-                  new NodeView(Role.GATEWAY, machine, entry, gateway.info(), "does not answer"));
-            });
+        .forEach((name, gateway) -> {
+          String machine = name.replaceFirst(SUFFIX, "");
+          PlannedNode entry = entryOf(planned, machine, gateway);
+          views.add(new NodeView(Role.GATEWAY, machine, entry, gateway.info(), "does not answer"));
+        });
     for (PlannedNode gateway : planned) {
       // Nobody knows on which machines the shared folder is, or whether on any.
       boolean isExpected = !gateway.equals(PlannedNode.ANY_GATEWAY) || reports.isEmpty();

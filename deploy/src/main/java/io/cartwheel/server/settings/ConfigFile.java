@@ -58,11 +58,10 @@ public final class ConfigFile {
       text.append('\n');
     }
     Map<String, String> lines = new TreeMap<>();
-    changed.forEach(
-        (name, value) -> {
-          String path = FileSettings.ROOT + "." + name;
-          lines.put(path, path + " = " + ConfigUtil.quoteString(value) + "\n");
-        });
+    changed.forEach((name, value) -> {
+      String path = FileSettings.ROOT + "." + name;
+      lines.put(path, path + " = " + ConfigUtil.quoteString(value) + "\n");
+    });
     (mark < 0 ? MARK : before.substring(mark))
         .lines()
         .filter(line -> !lines.containsKey(line.split(" = ", 2)[0]))

@@ -58,32 +58,30 @@ public final class EngineChoice {
    */
   EngineChoice(String main, Map<String, String> byKeyspace, Map<String, String> texts) {
     names.add(main);
-    byKeyspace.forEach(
-        (prefix, engine) -> {
-          if (!engine.isEmpty() && !engine.equals(main)) {
-            byPrefix.put(prefix, engine);
-            if (!names.contains(engine)) {
-              names.add(engine);
-            }
-          }
-        });
+    byKeyspace.forEach((prefix, engine) -> {
+      if (!engine.isEmpty() && !engine.equals(main)) {
+        byPrefix.put(prefix, engine);
+        if (!names.contains(engine)) {
+          names.add(engine);
+        }
+      }
+    });
     names.forEach(name -> settings.put(name, new TreeMap<>()));
-    texts.forEach(
-        (path, value) -> {
-          int dot = path.indexOf('.');
-          Map<String, String> own = settings.get(path.substring(0, dot));
-          if (own == null) {
-            throw UserError.usage(
-                "setting cartwheel.storage."
-                    + path
-                    + " is given, but storage.engine is '"
-                    + main
-                    + "'; allowed: settings below storage."
-                    + String.join("., storage.", names)
-                    + ".");
-          }
-          own.put(path.substring(dot + 1), value);
-        });
+    texts.forEach((path, value) -> {
+      int dot = path.indexOf('.');
+      Map<String, String> own = settings.get(path.substring(0, dot));
+      if (own == null) {
+        throw UserError.usage(
+            "setting cartwheel.storage."
+                + path
+                + " is given, but storage.engine is '"
+                + main
+                + "'; allowed: settings below storage."
+                + String.join("., storage.", names)
+                + ".");
+      }
+      own.put(path.substring(dot + 1), value);
+    });
   }
 
   /** Whether all these engines keep their rows across a restart. */
@@ -173,13 +171,12 @@ public final class EngineChoice {
   public List<Part> parts(
       @Nullable Path plugins, Path directory, List<Table> tables, int filesEach) {
     return names.stream()
-        .map(
-            name ->
-                new Part(
-                    provider(plugins, name),
-                    names.size() == 1 ? directory : DividedEngine.directoryOf(directory, name),
-                    name.equals(names.get(0)) ? tables : List.of(NodeStore.ROWS),
-                    settingsOf(name, filesEach)))
+        .map(name ->
+            new Part(
+                provider(plugins, name),
+                names.size() == 1 ? directory : DividedEngine.directoryOf(directory, name),
+                name.equals(names.get(0)) ? tables : List.of(NodeStore.ROWS),
+                settingsOf(name, filesEach)))
         .toList();
   }
 
@@ -254,9 +251,8 @@ public final class EngineChoice {
   /** As {@code rocksdb, "blob:" bdb}. */
   private String rule(Map<String, String> engines) {
     StringBuilder rule = new StringBuilder(names.get(0));
-    engines.forEach(
-        (prefix, engine) ->
-            rule.append(", ").append(ConfigUtil.quoteString(prefix)).append(' ').append(engine));
+    engines.forEach((prefix, engine) ->
+        rule.append(", ").append(ConfigUtil.quoteString(prefix)).append(' ').append(engine));
     return rule.toString();
   }
 
@@ -265,14 +261,12 @@ public final class EngineChoice {
     Map<String, String> shown = new TreeMap<>();
     byPrefix.forEach(
         (prefix, engine) -> shown.put("keyspaces.\"" + prefix + "\"." + SETTING, engine));
-    settings.forEach(
-        (engine, its) ->
-            its.forEach(
-                (name, value) -> {
-                  if (!Secrets.isSecret(name)) {
-                    shown.put("storage." + engine + "." + name, Secrets.withheld(name, value));
-                  }
-                }));
+    settings.forEach((engine, its) ->
+        its.forEach((name, value) -> {
+          if (!Secrets.isSecret(name)) {
+            shown.put("storage." + engine + "." + name, Secrets.withheld(name, value));
+          }
+        }));
     return shown;
   }
 }

@@ -61,12 +61,11 @@ public final class FileSettings {
 
   private void add(List<String> path, ConfigValue value) {
     if (value instanceof ConfigObject object && !isText(path)) {
-      object.forEach(
-          (name, inner) -> {
-            List<String> below = new ArrayList<>(path);
-            below.add(name);
-            add(below, inner);
-          });
+      object.forEach((name, inner) -> {
+        List<String> below = new ArrayList<>(path);
+        below.add(name);
+        add(below, inner);
+      });
       return;
     }
     String text = isText(path) ? text(path, value) : canonical(path, value);

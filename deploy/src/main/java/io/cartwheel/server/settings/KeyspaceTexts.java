@@ -198,13 +198,12 @@ final class KeyspaceTexts {
   /** The engines that keyspaces have of their own, by prefix. */
   static Map<String, String> engines(Map<String, Map<String, String>> byKeyspace) {
     Map<String, String> engines = new TreeMap<>();
-    byKeyspace.forEach(
-        (prefix, texts) -> {
-          String engine = texts.get(EngineChoice.SETTING);
-          if (engine != null) {
-            engines.put(prefix, engine);
-          }
-        });
+    byKeyspace.forEach((prefix, texts) -> {
+      String engine = texts.get(EngineChoice.SETTING);
+      if (engine != null) {
+        engines.put(prefix, engine);
+      }
+    });
     if (engines.containsKey(DEFAULT)) {
       throw UserError.usage(
           "setting cartwheel.keyspaces.default.engine is not allowed; set cartwheel.storage.engine");

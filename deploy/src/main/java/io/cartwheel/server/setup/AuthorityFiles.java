@@ -86,11 +86,10 @@ record AuthorityFiles(Path root) {
 
   Signer requireSigner(Stage stage) throws TlsFileException {
     return signer(stage)
-        .orElseThrow(
-            () ->
-                UserError.usage(
-                    "%s has no %s; change the CA first, with: cartwheel rotate ca %1$s"
-                        .formatted(root, KEY_FILE)));
+        .orElseThrow(() ->
+            UserError.usage(
+                "%s has no %s; change the CA first, with: cartwheel rotate ca %1$s"
+                    .formatted(root, KEY_FILE)));
   }
 
   private CaBundle listed() throws TlsFileException {

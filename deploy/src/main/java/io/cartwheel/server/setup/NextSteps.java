@@ -39,7 +39,8 @@ final class NextSteps {
     paragraph(
         """
         Keep this directory safe, and off the cluster's machines: it has the CA's key.
-        The certificates expire on %s. Renew them with: %s init --renew --out %s"""
+        The certificates expire on %s. Renew them with: %s init --renew --out %s\
+        """
             .formatted(date(expiry), launcher, path("")));
     return text.toString();
   }
@@ -88,7 +89,8 @@ final class NextSteps {
     paragraph(
         """
         The CA's key cannot be recovered, so the folders have no certificates yet.
-        If others may have the lost directory, first rotate the secret, and then the password.""");
+        If others may have the lost directory, first rotate the secret, and then the password.\
+        """);
     step(
         "Move this directory off the cluster's machines. Then change the CA, which begins with:",
         Stream.of(launcher + " rotate ca " + path("")));
@@ -121,7 +123,8 @@ final class NextSteps {
     step(
         """
         Install Cartwheel's package on each machine. At the members, open port %s to all nodes,
-           and ports %s (tools) and %s (console, metrics) to operators. Copy the folders:"""
+           and ports %s (tools) and %s (console, metrics) to operators. Copy the folders:\
+        """
             .formatted(
                 listed(plan.members().stream(), member -> member.peerAddress().port()),
                 listed(plan.members().stream(), PlannedNode::port),
@@ -188,9 +191,8 @@ final class NextSteps {
   private void urls(List<PlannedNode> nodes) {
     String urls =
         withRole(nodes, Role.GATEWAY)
-            .map(
-                node ->
-                    "\n  redis://default:$REDISCLI_AUTH@" + new Address(node.bind(), node.port()))
+            .map(node ->
+                "\n  redis://default:$REDISCLI_AUTH@" + new Address(node.bind(), node.port()))
             .distinct()
             .collect(joining());
     if (!urls.isEmpty()) {

@@ -19,15 +19,15 @@ final class PlanFile {
 
   static String render(ClusterPlan plan) {
     return """
-        # cartwheel init and rotate keep this file, and make the others from it. No node reads it.
-        name = %s
-        %sconsistency = %s
-        caches = %s
-        eventual = %s
-        linearizable = %s
-        nodes = [
-        %s]
-        """
+    # cartwheel init and rotate keep this file, and make the others from it. No node reads it.
+    name = %s
+    %sconsistency = %s
+    caches = %s
+    eventual = %s
+    linearizable = %s
+    nodes = [
+    %s]
+    """
         .formatted(
             quoteString(plan.name()),
             credentials(plan.credentials()),

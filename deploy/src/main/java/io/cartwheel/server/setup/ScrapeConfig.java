@@ -46,26 +46,26 @@ final class ScrapeConfig {
             .map(node -> new Address(node.bind(), node.httpPort()))
             .toList();
     return """
-              # The gateways serve plain HTTP, on loopback only.
-              - targets: %s
-                labels: {__scheme__: http}
-        """
+          # The gateways serve plain HTTP, on loopback only.
+          - targets: %s
+            labels: {__scheme__: http}
+    """
         .formatted(list(plain));
   }
 
   /** The shared certificate names no machine, and only a job can expect another name. */
   private static String anyGateway(ClusterPlan plan) {
     return """
-          # For each machine with any-gateway, set http.bind and http.tls as its gateway.conf says,
-          # and add "IP-ADDRESS:%d" to these targets.
-          - job_name: cartwheel-any-gateway
-            scheme: https
-            tls_config: {ca_file: %s, server_name: %s}
-            basic_auth: %s
-            static_configs:
-              - targets: []
-                labels: {job: cartwheel}
-        """
+      # For each machine with any-gateway, set http.bind and http.tls as its gateway.conf says,
+      # and add "IP-ADDRESS:%d" to these targets.
+      - job_name: cartwheel-any-gateway
+        scheme: https
+        tls_config: {ca_file: %s, server_name: %s}
+        basic_auth: %s
+        static_configs:
+          - targets: []
+            labels: {job: cartwheel}
+    """
         .formatted(
             PlannedNode.ANY_GATEWAY.httpPort(),
             SettingsText.CA_FILE,

@@ -21,11 +21,11 @@ public final class SettingsText {
   static String of(PlannedNode node, ClusterPlan plan, List<PlannedNode> seeds) {
     String own = node.isMember() ? member(node, plan) : gateway(node) + gatewayHttp(node, plan);
     return """
-        %s
-        cartwheel {
-        %s
-        %s}
-        """
+    %s
+    cartwheel {
+    %s
+    %s}
+    """
         .formatted(heading(node.role()), indented(own), indented(common(node.role(), plan, seeds)));
   }
 
@@ -50,19 +50,19 @@ public final class SettingsText {
           line("peer.announce", node.peerAddress()) + line("resp.announce", node.address());
     }
     return """
-        %s
-        %s
-        # Tools and the console need TLS and the password.
-        resp.port = 0
-        tls-port = %d
-        tls-auth-clients = no
-        http.tls = yes
-        resp.pubsub-scope = cluster
+    %s
+    %s
+    # Tools and the console need TLS and the password.
+    resp.port = 0
+    tls-port = %d
+    tls-auth-clients = no
+    http.tls = yes
+    resp.pubsub-scope = cluster
 
-        keyspaces {
-        %s
-        }
-        """
+    keyspaces {
+    %s
+    }
+    """
         .formatted(
             identity,
             addresses,
@@ -98,17 +98,17 @@ public final class SettingsText {
   private static String common(PlannedNode.Role role, ClusterPlan plan, List<PlannedNode> seeds) {
     String oldSecret = plan.credentials().oldSecretOf(role);
     return """
-        cluster.name = %s
-        cluster.seeds = %s
-        cluster.secret = %s
-        %srequirepass = %s
-        resp.client-list-scope = cluster
+    cluster.name = %s
+    cluster.seeds = %s
+    cluster.secret = %s
+    %srequirepass = %s
+    resp.client-list-scope = cluster
 
-        tls-cluster = yes
-        tls-cert-file = %s
-        tls-key-file = %s
-        tls-ca-cert-file = %s
-        """
+    tls-cluster = yes
+    tls-cert-file = %s
+    tls-key-file = %s
+    tls-ca-cert-file = %s
+    """
         .formatted(
             quoteString(plan.name()),
             list(ClusterPlan.seedsOf(seeds)),

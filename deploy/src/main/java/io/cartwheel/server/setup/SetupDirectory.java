@@ -119,11 +119,10 @@ public final class SetupDirectory {
     String wanted = name.toLowerCase(Locale.ROOT);
     List<PlannedNode> nodes =
         plan.nodes().stream()
-            .filter(
-                node ->
-                    List.of(node.folder(), node.address().toString()).contains(wanted)
-                        || (!node.isLoopback()
-                            && List.of(node.host(), "[" + node.host() + "]").contains(wanted)))
+            .filter(node ->
+                List.of(node.folder(), node.address().toString()).contains(wanted)
+                    || (!node.isLoopback()
+                        && List.of(node.host(), "[" + node.host() + "]").contains(wanted)))
             .toList();
     if (nodes.isEmpty()) {
       nodes = forgottenSeed(plan, wanted).stream().toList();

@@ -19,18 +19,17 @@ class NodePagesTest {
 
   private FakeRedis node(String keepReply, String... pages) throws IOException {
     Iterator<String> left = List.of(pages).iterator();
-    return new FakeRedis(
-        words -> {
-          if (!words.get(0).equals("SNAPSHOT")) {
-            return "+OK";
-          }
-          requests.add(words.get(1));
-          if (words.get(1).equals("KEEP")) {
-            return keepReply;
-          }
-          String page = left.next();
-          return "$" + page.length() + "\r\n" + page;
-        });
+    return new FakeRedis(words -> {
+      if (!words.get(0).equals("SNAPSHOT")) {
+        return "+OK";
+      }
+      requests.add(words.get(1));
+      if (words.get(1).equals("KEEP")) {
+        return keepReply;
+      }
+      String page = left.next();
+      return "$" + page.length() + "\r\n" + page;
+    });
   }
 
   @Test

@@ -215,16 +215,15 @@ class CliTest {
   }
 
   private static CompletableFuture<String> answerOnce(ServerSocket node, int bytes, String reply) {
-    return CompletableFuture.supplyAsync(
-        () -> {
-          try (Socket client = node.accept()) {
-            byte[] request = client.getInputStream().readNBytes(bytes);
-            client.getOutputStream().write(reply.getBytes(UTF_8));
-            return new String(request, UTF_8);
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
-        });
+    return CompletableFuture.supplyAsync(() -> {
+      try (Socket client = node.accept()) {
+        byte[] request = client.getInputStream().readNBytes(bytes);
+        client.getOutputStream().write(reply.getBytes(UTF_8));
+        return new String(request, UTF_8);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    });
   }
 
   @Test

@@ -26,7 +26,8 @@ class RingStatusTest {
         NODE    STATUS   REACHABLE  PARTITIONS  SHARE  KEYS  BYTES   REQUESTS/S
         a       member   yes        256         192    1000  120000  5
         node-b  waiting  -          -           -      -     -       -
-        nothing moves""",
+        nothing moves\
+        """,
         RingStatus.text(List.of(member, waiting), "nothing moves"));
   }
 
@@ -42,7 +43,8 @@ class RingStatusTest {
         name    owned
         a       10
         node-b  10
-        copies-to-move=5""",
+        copies-to-move=5\
+        """,
         TextTable.ofPairs(
             List.of("name=a owned=10", "name=node-b owned=10", "copies-to-move=5"),
             List.of(first, second, Map.of("copies-to-move", "5"))));

@@ -14,9 +14,8 @@ class RedisConnectionTest {
   void serverWithoutAuth_doesNotGetTheStartOfThePasswordIntoTheMessage() throws IOException {
     String unknown = "ERR unknown command 'AUTH'";
     try (FakeRedis server =
-        new FakeRedis(
-            words ->
-                "-" + unknown + ", with args beginning with: '" + words.get(1).substring(0, 128))) {
+        new FakeRedis(words ->
+            "-" + unknown + ", with args beginning with: '" + words.get(1).substring(0, 128))) {
       ServerUrl url = server.url().withPassword("secret".repeat(50));
 
       IOException failure = assertThrows(IOException.class, () -> RedisConnection.open(url));

@@ -15,16 +15,15 @@ class TrafficHistoryTest {
   /** So many commands that each took so long. */
   private static Traffic commands(long count, long micros) {
     Traffic timed =
-        Traffic.timed(
-            bounds -> {
-              long[] counts = new long[bounds.length + 1];
-              int bucket = 0;
-              while (bounds[bucket] < micros) {
-                bucket++;
-              }
-              counts[bucket] = count;
-              return new Distribution.Buckets(counts, 0);
-            });
+        Traffic.timed(bounds -> {
+          long[] counts = new long[bounds.length + 1];
+          int bucket = 0;
+          while (bounds[bucket] < micros) {
+            bucket++;
+          }
+          counts[bucket] = count;
+          return new Distribution.Buckets(counts, 0);
+        });
     return new Traffic(count, 0, timed.latencies());
   }
 

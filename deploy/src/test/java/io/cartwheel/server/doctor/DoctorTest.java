@@ -302,25 +302,22 @@ class DoctorTest {
   private Survey survey() {
     List<Fields> ring = new ArrayList<>();
     List<NodeReport> reports = new ArrayList<>();
-    nodes.forEach(
-        (name, node) -> {
-          ring.add(new Fields(node.ring));
-          if (!silent.containsKey(name)) {
-            List<Fields> hints = node.hints.isEmpty() ? List.of() : List.of(new Fields(node.hints));
-            reports.add(
-                new NodeReport(new Fields(node.info), new Fields(node.settings), hints, List.of()));
-          }
-        });
+    nodes.forEach((name, node) -> {
+      ring.add(new Fields(node.ring));
+      if (!silent.containsKey(name)) {
+        List<Fields> hints = node.hints.isEmpty() ? List.of() : List.of(new Fields(node.hints));
+        reports.add(
+            new NodeReport(new Fields(node.info), new Fields(node.settings), hints, List.of()));
+      }
+    });
     return new Survey(ring, reports, silent, GatewaySurvey.NONE);
   }
 
   private void assertFindings(String... beginnings) {
     List<String> found = new ArrayList<>();
     Doctor.examine(survey(), Set.of("reap.floor"))
-        .forEach(
-            (check, findings) ->
-                findings.forEach(
-                    one -> found.add(check + " " + one.severity() + " " + one.problem())));
+        .forEach((check, findings) ->
+            findings.forEach(one -> found.add(check + " " + one.severity() + " " + one.problem())));
 
     assertEquals(beginnings.length, found.size(), found.toString());
     for (int i = 0; i < beginnings.length; i++) {

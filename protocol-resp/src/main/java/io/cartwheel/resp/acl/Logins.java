@@ -57,9 +57,8 @@ record Logins(Passwords requirepass, @Nullable Map<String, User> fileUsers) {
     return fileUsers != null
         && fileUsers.keySet().equals(others.keySet())
         && fileUsers.entrySet().stream()
-            .allMatch(
-                user ->
-                    user.getValue().hasSameRules(others.getOrDefault(user.getKey(), User.NOBODY)));
+            .allMatch(user ->
+                user.getValue().hasSameRules(others.getOrDefault(user.getKey(), User.NOBODY)));
   }
 
   /** The default user at the node that has these logins. */

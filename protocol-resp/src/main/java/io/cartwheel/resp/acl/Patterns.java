@@ -110,9 +110,7 @@ final class Patterns {
 
   static Patterns read(ByteReader in) {
     return of(
-        in.readList(
-            from ->
-                new Pattern(
-                    from.readString(), KeyAccess.of(from.readBoolean(), from.readBoolean()))));
+        in.readList(from ->
+            new Pattern(from.readString(), KeyAccess.of(from.readBoolean(), from.readBoolean()))));
   }
 }

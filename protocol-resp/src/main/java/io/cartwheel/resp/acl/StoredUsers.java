@@ -53,14 +53,13 @@ final class StoredUsers {
       return this;
     }
     Map<String, User> found = new TreeMap<>();
-    next.forEach(
-        (entryName, entry) -> {
-          String name = entryName.substring(PREFIX.length());
-          User user = entry.equals(entries.get(entryName)) ? users.get(name) : merged(entry);
-          if (user != null) {
-            found.put(name, user);
-          }
-        });
+    next.forEach((entryName, entry) -> {
+      String name = entryName.substring(PREFIX.length());
+      User user = entry.equals(entries.get(entryName)) ? users.get(name) : merged(entry);
+      if (user != null) {
+        found.put(name, user);
+      }
+    });
     // A copy, because the view would keep all of an old snapshot in memory.
     return new StoredUsers(catalog, new TreeMap<>(next), found);
   }

@@ -108,12 +108,11 @@ public final class UserChanges {
     write(
         draft -> {
           draft.put.put(User.DEFAULT_NAME, User.DEFAULT);
-          users.forEach(
-              (name, user) -> {
-                User before = draft.before.get(name);
-                draft.put.put(
-                    name, user.createdAt(before == null ? nowMillis : before.createdMillis()));
-              });
+          users.forEach((name, user) -> {
+            User before = draft.before.get(name);
+            draft.put.put(
+                name, user.createdAt(before == null ? nowMillis : before.createdMillis()));
+          });
           draft.deleted.addAll(draft.before.keySet());
           draft.deleted.removeAll(draft.put.keySet());
         },

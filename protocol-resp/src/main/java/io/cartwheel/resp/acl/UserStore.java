@@ -51,12 +51,11 @@ public final class UserStore {
     if (hasCopy) {
       waitingSinceNanos = clock.monotonicNanos();
     }
-    system.listen(
-        () -> {
-          if (refresh(system)) {
-            onChanged.run();
-          }
-        });
+    system.listen(() -> {
+      if (refresh(system)) {
+        onChanged.run();
+      }
+    });
   }
 
   /** Replaces the users that hold for as long as the database has none. */

@@ -57,21 +57,19 @@ public final class Users {
   /** Makes these the users. Without a default user among them, the built-in one holds. */
   synchronized void replace(Map<String, User> users) {
     NavigableMap<String, Account> next = new TreeMap<>();
-    users.forEach(
-        (name, user) -> {
-          Account known = accounts.get(name);
-          boolean isSame = known != null && known.user().createdMillis() == user.createdMillis();
-          next.put(name, isSame ? known : new Account(name, user));
-        });
+    users.forEach((name, user) -> {
+      Account known = accounts.get(name);
+      boolean isSame = known != null && known.user().createdMillis() == user.createdMillis();
+      next.put(name, isSame ? known : new Account(name, user));
+    });
     next.put(User.DEFAULT_NAME, defaultAccount);
     next.forEach((name, account) -> account.update(users.getOrDefault(name, User.DEFAULT)));
     Map<String, Account> before = accounts;
     accounts = next;
-    before.forEach(
-        (name, account) -> {
-          if (next.get(name) != account) {
-            account.delete();
-          }
-        });
+    before.forEach((name, account) -> {
+      if (next.get(name) != account) {
+        account.delete();
+      }
+    });
   }
 }

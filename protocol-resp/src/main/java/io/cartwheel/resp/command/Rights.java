@@ -28,10 +28,9 @@ public final class Rights {
     return new CommandCatalog(
         table.all().stream()
             .flatMap(spec -> Stream.concat(Stream.of(spec), spec.subcommands().stream()))
-            .map(
-                spec ->
-                    new CommandCatalog.Command(
-                        spec.name(), spec.aclCategories(), !spec.subcommands().isEmpty()))
+            .map(spec ->
+                new CommandCatalog.Command(
+                    spec.name(), spec.aclCategories(), !spec.subcommands().isEmpty()))
             .toList());
   }
 

@@ -76,9 +76,8 @@ final class StoredScripts {
   void forEach(BiConsumer<String, byte[]> shaAndBody) {
     contents
         .under(generation)
-        .forEach(
-            (name, entry) ->
-                shaAndBody.accept(name.substring(name.lastIndexOf('/') + 1), bodyOf(entry)));
+        .forEach((name, entry) ->
+            shaAndBody.accept(name.substring(name.lastIndexOf('/') + 1), bodyOf(entry)));
   }
 
   /** Siblings have the same SHA-1. */

@@ -67,14 +67,13 @@ public final class JsonPrinter {
    */
   public <T> void object(Map<String, T> members, Consumer<T> print) {
     open('{');
-    members.forEach(
-        (name, member) -> {
-          beginEntry();
-          write(JsonStrings.quote(name));
-          out.writeByte(':');
-          write(layout.space);
-          print.accept(member);
-        });
+    members.forEach((name, member) -> {
+      beginEntry();
+      write(JsonStrings.quote(name));
+      out.writeByte(':');
+      write(layout.space);
+      print.accept(member);
+    });
     close('}');
   }
 

@@ -70,9 +70,8 @@ public final class LatencyEvents {
   /** All that have happened, in order of their names. */
   public synchronized List<Event> all() {
     List<Event> all = new ArrayList<>();
-    events.forEach(
-        (name, series) ->
-            all.add(new Event(name, new ArrayList<>(series.samples), series.maxMillis)));
+    events.forEach((name, series) ->
+        all.add(new Event(name, new ArrayList<>(series.samples), series.maxMillis)));
     return all;
   }
 

@@ -78,12 +78,11 @@ public final class AccessedKeys {
 
   List<Key> with(Predicate<Access> wanted) {
     List<Key> keys = new ArrayList<>(1);
-    accesses.forEach(
-        (key, access) -> {
-          if (wanted.test(access)) {
-            keys.add(key);
-          }
-        });
+    accesses.forEach((key, access) -> {
+      if (wanted.test(access)) {
+        keys.add(key);
+      }
+    });
     return keys;
   }
 }

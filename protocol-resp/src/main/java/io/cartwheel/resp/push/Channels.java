@@ -133,10 +133,8 @@ public final class Channels {
   /** The subscribers that may get messages of a channel with this prefix. */
   Stream<Receiver> subscribersUnder(String prefix) {
     return Stream.of(Kind.values())
-        .flatMap(
-            kind ->
-                of(kind).entrySet().stream()
-                    .filter(one -> mayBeginWith(kind, one.getKey(), prefix)))
+        .flatMap(kind ->
+            of(kind).entrySet().stream().filter(one -> mayBeginWith(kind, one.getKey(), prefix)))
         .flatMap(one -> one.getValue().receivers.stream());
   }
 

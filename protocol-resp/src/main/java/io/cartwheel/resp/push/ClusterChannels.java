@@ -67,11 +67,10 @@ public final class ClusterChannels {
 
   /** Begins to answer the questions of all nodes. */
   public void serve() {
-    cluster.serveSubscriptions(
-        (question, reply) -> {
-          byte[] answer = answer(new ByteReader(question));
-          router.afterSubscribersAreKnown(() -> reply.accept(answer));
-        });
+    cluster.serveSubscriptions((question, reply) -> {
+      byte[] answer = answer(new ByteReader(question));
+      router.afterSubscribersAreKnown(() -> reply.accept(answer));
+    });
   }
 
   /** Replies with each name and the number of its subscribers. */

@@ -72,12 +72,10 @@ public final class Subscriptions {
   /** Whether all of them pass a test of their name, and of whether that is a pattern. */
   public boolean allMatch(BiPredicate<byte[], Boolean> test) {
     return names.entrySet().stream()
-        .allMatch(
-            ofKind ->
-                ofKind.getValue().stream()
-                    .allMatch(
-                        name ->
-                            test.test(name.getBytes(ISO_8859_1), ofKind.getKey() == Kind.PATTERN)));
+        .allMatch(ofKind ->
+            ofKind.getValue().stream()
+                .allMatch(
+                    name -> test.test(name.getBytes(ISO_8859_1), ofKind.getKey() == Kind.PATTERN)));
   }
 
   public int count(Kind kind) {

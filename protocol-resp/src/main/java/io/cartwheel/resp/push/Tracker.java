@@ -205,9 +205,8 @@ public final class Tracker implements ClientCache {
       SortedMap<Integer, List<EntryId>> byDatabase = new TreeMap<>();
       keys.forEach(
           key -> byDatabase.computeIfAbsent(key.database(), any -> new ArrayList<>()).add(key));
-      byDatabase.forEach(
-          (database, its) ->
-              byPrefix(its, now).forEach(names -> push(List.of(Reply.integer(database)), names)));
+      byDatabase.forEach((database, its) ->
+          byPrefix(its, now).forEach(names -> push(List.of(Reply.integer(database)), names)));
     } else if (now != null && now.isBroadcast()) {
       byPrefix(keys, now).forEach(this::push);
     } else if (keys.size() > MAX_SINGLE_MESSAGES) {

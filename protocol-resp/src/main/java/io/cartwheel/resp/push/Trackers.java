@@ -169,12 +169,11 @@ public final class Trackers {
       for (Change change : changes) {
         Reader spared = sparedBy(change.writer());
         take(change.key(), spared, outbox);
-        broadcasts.forEach(
-            (connection, mode) -> {
-              if (connection != spared && connection.cache != null && mode.follows(change.key())) {
-                outbox.add(connection.cache, change.key());
-              }
-            });
+        broadcasts.forEach((connection, mode) -> {
+          if (connection != spared && connection.cache != null && mode.follows(change.key())) {
+            outbox.add(connection.cache, change.key());
+          }
+        });
       }
     }
     outbox.send();

@@ -87,9 +87,8 @@ public final class WaitQueues {
   /** Of the oldest clients, once for each element that they would take. */
   private static List<Long> arrivals(WaitQueue<Waiter> queue, int count) {
     return queue.clients.values().stream()
-        .flatMap(
-            one ->
-                Stream.generate(() -> one.arrivalMicros).limit(Math.min(one.needs.count(), count)))
+        .flatMap(one ->
+            Stream.generate(() -> one.arrivalMicros).limit(Math.min(one.needs.count(), count)))
         .limit(count)
         .toList();
   }

@@ -1,6 +1,5 @@
 package io.cartwheel.resp.rdb;
 
-import com.fasterxml.jackson.core.io.NumberOutput;
 import java.math.BigDecimal;
 
 /** The binary formats of floats in a {@link CborDocument}. */

@@ -75,11 +75,10 @@ final class StreamTrailer {
       owned.computeIfAbsent(one.consumer(), _ -> new ArrayList<>()).add(one.id());
     }
     out.length(state.seenMillis.size());
-    state.seenMillis.forEach(
-        (consumer, seenMillis) -> {
-          List<EntryId> ids = owned.getOrDefault(consumer, List.of());
-          out.string(consumer).signed(seenMillis, Long.BYTES).length(ids.size());
-          ids.forEach(id -> out.raw(id.bytes()));
-        });
+    state.seenMillis.forEach((consumer, seenMillis) -> {
+      List<EntryId> ids = owned.getOrDefault(consumer, List.of());
+      out.string(consumer).signed(seenMillis, Long.BYTES).length(ids.size());
+      ids.forEach(id -> out.raw(id.bytes()));
+    });
   }
 }

@@ -49,9 +49,8 @@ record Topology(Report own, List<Node> nodes) {
     return new Topology(
         new Report(own.runId(), own.address(), own.isServing(), master, own.isMasterDown()),
         nodes.stream()
-            .map(
-                node ->
-                    new Node(other.apply(node.address), node.isSelf, node.isReachable, node.report))
+            .map(node ->
+                new Node(other.apply(node.address), node.isSelf, node.isReachable, node.report))
             .toList());
   }
 

@@ -27,7 +27,6 @@ import io.cartwheel.resp.server.io.SessionOutput;
 import io.cartwheel.resp.server.io.SessionWatchdog;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -306,17 +305,16 @@ final class Session implements SessionTurn.Host {
    * at once. What has not begun never will. From any thread.
    */
   void kill() {
-    scheduler.loop.execute(
-        () -> {
-          closeAfterReplies();
-          gone = true;
-          drop();
-          if (output.isStuck()) {
-            disconnect();
-          } else {
-            output.closeWhenSent();
-          }
-        });
+    scheduler.loop.execute(() -> {
+      closeAfterReplies();
+      gone = true;
+      drop();
+      if (output.isStuck()) {
+        disconnect();
+      } else {
+        output.closeWhenSent();
+      }
+    });
   }
 
   @Override

@@ -36,11 +36,10 @@ final class SessionHandler extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
-    scheduler.loop.run(
-        () -> {
-          session.onClosed();
-          registry.leave(session);
-        });
+    scheduler.loop.run(() -> {
+      session.onClosed();
+      registry.leave(session);
+    });
   }
 
   /**

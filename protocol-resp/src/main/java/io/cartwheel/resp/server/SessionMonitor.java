@@ -66,10 +66,9 @@ final class SessionMonitor {
     if (pushes.isPast(SHARE)) {
       pushes.breakOff("does not read the lines of MONITOR as fast as they come");
     } else {
-      loop.execute(
-          () ->
-              pushes.offer(
-                  line.length(), () -> on && !replies.isOff() ? new Reply.Simple(line) : null));
+      loop.execute(() ->
+          pushes.offer(
+              line.length(), () -> on && !replies.isOff() ? new Reply.Simple(line) : null));
     }
   }
 }

@@ -76,13 +76,12 @@ final class SessionPushes {
 
   /** As {@link io.cartwheel.resp.push.Receiver#deliver}. */
   void deliver(Broadcast message, Supplier<@Nullable Reply> push) {
-    client.run(
-        () -> {
-          if (admit(message.sizeBytes())) {
-            enqueue(message.sizeBytes(), push, message);
-          }
-          message.onArrived();
-        });
+    client.run(() -> {
+      if (admit(message.sizeBytes())) {
+        enqueue(message.sizeBytes(), push, message);
+      }
+      message.onArrived();
+    });
   }
 
   private boolean admit(long sizeBytes) {
@@ -100,14 +99,13 @@ final class SessionPushes {
 
   private void enqueue(
       long sizeBytes, Supplier<@Nullable Reply> push, @Nullable Broadcast message) {
-    replies.whenBetween(
-        () -> {
-          waitingBytes.addAndGet(-sizeBytes - OVERHEAD_BYTES);
-          Reply reply = push.get();
-          if (reply != null && !connection.isClosed()) {
-            output.write(reply, client.protocolVersion(), message);
-          }
-        });
+    replies.whenBetween(() -> {
+      waitingBytes.addAndGet(-sizeBytes - OVERHEAD_BYTES);
+      Reply reply = push.get();
+      if (reply != null && !connection.isClosed()) {
+        output.write(reply, client.protocolVersion(), message);
+      }
+    });
     connection.count();
   }
 

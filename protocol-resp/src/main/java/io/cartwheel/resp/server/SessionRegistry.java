@@ -178,12 +178,11 @@ final class SessionRegistry implements Clients {
     victim.kill();
     victim
         .loop()
-        .execute(
-            () -> {
-              victim.client().subscriptions().end();
-              leave(victim);
-              ended.run();
-            });
+        .execute(() -> {
+          victim.client().subscriptions().end();
+          leave(victim);
+          ended.run();
+        });
   }
 
   /** Closes a connection for a client of another node, whose next listing must not show it. */

@@ -104,10 +104,9 @@ class BoundsTest {
           () -> {});
     }
     Meter meter =
-        new Meter(
-            work -> {
-              throw Halt.beyond("its time");
-            });
+        new Meter(work -> {
+          throw Halt.beyond("its time");
+        });
     Sandbox sandbox = new Sandbox(meter, 0, Libraries.STRING_METATABLE);
 
     assertThrows(Halt.class, () -> sandbox.put(table, LuaValue.TRUE, LuaValue.TRUE));
@@ -174,17 +173,16 @@ class BoundsTest {
 
   private static String runOnASmallStack(String script) throws Exception {
     FutureTask<String> run =
-        new FutureTask<>(
-            () -> {
-              Meter meter = new Meter(LITTLE_MEMORY);
-              try {
-                Chunk chunk = Chunk.compile(script.getBytes(ISO_8859_1), Chunk.SCRIPT);
-                Sandbox sandbox = new Sandbox(meter, 0, Libraries.STRING_METATABLE);
-                return Coercion.text(sandbox.run(chunk, Libraries.globals()));
-              } catch (Halt halt) {
-                return halt.getMessage();
-              }
-            });
+        new FutureTask<>(() -> {
+          Meter meter = new Meter(LITTLE_MEMORY);
+          try {
+            Chunk chunk = Chunk.compile(script.getBytes(ISO_8859_1), Chunk.SCRIPT);
+            Sandbox sandbox = new Sandbox(meter, 0, Libraries.STRING_METATABLE);
+            return Coercion.text(sandbox.run(chunk, Libraries.globals()));
+          } catch (Halt halt) {
+            return halt.getMessage();
+          }
+        });
     new Thread(null, run, "script", STACK_BYTES).start();
     return run.get();
   }

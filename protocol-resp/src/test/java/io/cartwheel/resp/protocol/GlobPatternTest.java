@@ -20,14 +20,12 @@ class GlobPatternTest {
     Map.of(
             "a/*b", "a/", "a?", "a", "a[b]", "a", "*a", "", "é]", "é]", "a\\*b*", "a*b", "a\\",
             "a\\")
-        .forEach(
-            (pattern, prefix) -> {
-              byte[] bytes = pattern.getBytes(StandardCharsets.UTF_8);
-              assertEquals(
-                  prefix,
-                  new String(new GlobPattern(bytes).literalPrefix(), StandardCharsets.UTF_8));
-              assertEquals(0, new GlobPattern(bytes, true).literalPrefix().length);
-            });
+        .forEach((pattern, prefix) -> {
+          byte[] bytes = pattern.getBytes(StandardCharsets.UTF_8);
+          assertEquals(
+              prefix, new String(new GlobPattern(bytes).literalPrefix(), StandardCharsets.UTF_8));
+          assertEquals(0, new GlobPattern(bytes, true).literalPrefix().length);
+        });
   }
 
   @Test

@@ -253,14 +253,13 @@ class AclTest {
 
   /** A connection is closed a moment before its subscriptions end. */
   private void awaitNoSubscriber(String channel) {
-    TestServer.await(
-        () -> {
-          try {
-            return ask(admin, "PUBLISH " + channel + " secret").equals(":0");
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
-        });
+    TestServer.await(() -> {
+      try {
+        return ask(admin, "PUBLISH " + channel + " secret").equals(":0");
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    });
   }
 
   @Test

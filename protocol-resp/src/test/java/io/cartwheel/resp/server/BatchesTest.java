@@ -34,12 +34,12 @@ class BatchesTest {
       delimiter = '|',
       textBlock =
           """
-    LPUSH k a      | LTRIM k 1 0                    | :1 | +OK
-    ZADD k 1 a     | ZREMRANGEBYSCORE k -inf 1      | :1 | :1
-    SET k v        | SET k w                        | +OK | +OK
-    APPEND k v     | GETDEL k                       | :1 | $1,v
-    HSET k f v     | PEXPIREAT k 1                  | :1 | :1
-    """)
+          LPUSH k a      | LTRIM k 1 0                    | :1 | +OK
+          ZADD k 1 a     | ZREMRANGEBYSCORE k -inf 1      | :1 | :1
+          SET k v        | SET k w                        | +OK | +OK
+          APPEND k v     | GETDEL k                       | :1 | $1,v
+          HSET k f v     | PEXPIREAT k 1                  | :1 | :1
+          """)
   void pipelineOnOneKey_isBatchedWhateverTheCommand(
       String first, String second, String firstReply, String secondReply) throws Exception {
     try (TestServer server = new TestServer();

@@ -285,13 +285,12 @@ class BlockedClientTest {
   }
 
   private void awaitInfo(String line) {
-    TestServer.await(
-        () -> {
-          try {
-            return other.call("INFO", "clients").bulk().contains("\n" + line);
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
-        });
+    TestServer.await(() -> {
+      try {
+        return other.call("INFO", "clients").bulk().contains("\n" + line);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    });
   }
 }

@@ -78,11 +78,10 @@ class ClientMemoryReleaseTest {
         TestServer.await(() -> input.getCount() >= expected);
         end(client, ending);
       }
-      TestServer.await(
-          () -> {
-            server.awaitMemoryReleased();
-            return server.server.services().clients().count() == 0;
-          });
+      TestServer.await(() -> {
+        server.awaitMemoryReleased();
+        return server.server.services().clients().count() == 0;
+      });
       server.awaitMemoryReleased();
       assertEquals(0, server.server.services().clients().memoryBytes());
     }

@@ -74,14 +74,13 @@ class ClientMemoryTest {
 
   @Test
   void commandsPerSecond_areMeasured() {
-    TestServer.await(
-        () -> {
-          try {
-            String stats = watcher.send("PING\r\nINFO stats\r\n").expect("+PONG\r\n").bulk();
-            return stats.matches("(?s).*instantaneous_ops_per_sec:[1-9].*");
-          } catch (IOException e) {
-            throw new AssertionError(e);
-          }
-        });
+    TestServer.await(() -> {
+      try {
+        String stats = watcher.send("PING\r\nINFO stats\r\n").expect("+PONG\r\n").bulk();
+        return stats.matches("(?s).*instantaneous_ops_per_sec:[1-9].*");
+      } catch (IOException e) {
+        throw new AssertionError(e);
+      }
+    });
   }
 }

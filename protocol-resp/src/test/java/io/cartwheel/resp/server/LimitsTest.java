@@ -66,16 +66,15 @@ class LimitsTest {
       server.config.idleTimeoutMillis = 1000;
       int[] sentBytes = {0};
 
-      TestServer.await(
-          () -> {
-            try {
-              slow.send("x");
-            } catch (IOException e) {
-              throw new UncheckedIOException(e);
-            }
-            sentBytes[0]++;
-            return clients() < 2;
-          });
+      TestServer.await(() -> {
+        try {
+          slow.send("x");
+        } catch (IOException e) {
+          throw new UncheckedIOException(e);
+        }
+        sentBytes[0]++;
+        return clients() < 2;
+      });
 
       stopped.expectClosed();
       slow.send("x".repeat(valueBytes - sentBytes[0]) + "\r\n").expect("+OK\r\n");

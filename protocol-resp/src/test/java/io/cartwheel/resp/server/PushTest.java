@@ -205,15 +205,14 @@ class PushTest {
                 .collect(Collectors.joining("", "EXISTS", "\r\n")));
         client.expect(":0\r\n" + INVALIDATED);
       }
-      TestServer.await(
-          () ->
-              server
-                  .server
-                  .services()
-                  .switchboard()
-                  .trackers()
-                  .counts()
-                  .equals(new Trackers.Counts(0, 0, 0, 0)));
+      TestServer.await(() ->
+          server
+              .server
+              .services()
+              .switchboard()
+              .trackers()
+              .counts()
+              .equals(new Trackers.Counts(0, 0, 0, 0)));
     }
   }
 

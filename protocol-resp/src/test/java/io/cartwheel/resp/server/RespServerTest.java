@@ -346,16 +346,15 @@ class RespServerTest {
     int replies = 80;
     int size = 300_000;
     CompletableFuture<Void> writing =
-        CompletableFuture.runAsync(
-            () -> {
-              try {
-                for (int i = 0; i < replies; i++) {
-                  slow.send("BIG " + size + "\r\n" + RawClient.array("ECHO", "y".repeat(200_000)));
-                }
-              } catch (IOException e) {
-                throw new AssertionError(e);
-              }
-            });
+        CompletableFuture.runAsync(() -> {
+          try {
+            for (int i = 0; i < replies; i++) {
+              slow.send("BIG " + size + "\r\n" + RawClient.array("ECHO", "y".repeat(200_000)));
+            }
+          } catch (IOException e) {
+            throw new AssertionError(e);
+          }
+        });
     writing.get(10, TimeUnit.SECONDS);
     FrontMetrics metrics = server.server.services().frontMetrics();
     assertTrue(metrics.outputBytes.getCount() < 30L * size, "" + metrics.outputBytes.getCount());

@@ -162,16 +162,15 @@ class SessionSchedulerTest {
     int commands = 2_000;
     String value = "v".repeat(10_000);
     CompletableFuture<Void> writing =
-        CompletableFuture.runAsync(
-            () -> {
-              try {
-                for (int i = 0; i < commands; i++) {
-                  clients.get(1).call("SET", "k" + i, value);
-                }
-              } catch (IOException e) {
-                throw new AssertionError(e);
-              }
-            });
+        CompletableFuture.runAsync(() -> {
+          try {
+            for (int i = 0; i < commands; i++) {
+              clients.get(1).call("SET", "k" + i, value);
+            }
+          } catch (IOException e) {
+            throw new AssertionError(e);
+          }
+        });
     long read = awaitNoMoreRead(server, 16_384);
     assertFalse(writing.isDone());
     assertTrue(read < 4 << 20, read + " bytes were read");
@@ -326,13 +325,12 @@ class SessionSchedulerTest {
   private static long awaitNoMoreRead(TestServer server, long leastBytes) {
     long[] readThen = {0};
     int[] since = {0};
-    TestServer.await(
-        () -> {
-          long read = read(server);
-          since[0] = read == readThen[0] ? since[0] + 1 : 0;
-          readThen[0] = read;
-          return read > leastBytes && since[0] == 500;
-        });
+    TestServer.await(() -> {
+      long read = read(server);
+      since[0] = read == readThen[0] ? since[0] + 1 : 0;
+      readThen[0] = read;
+      return read > leastBytes && since[0] == 500;
+    });
     return readThen[0];
   }
 

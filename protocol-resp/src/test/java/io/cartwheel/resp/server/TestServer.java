@@ -153,11 +153,10 @@ final class TestServer implements AutoCloseable {
   }
 
   private static Plan later(Call call) {
-    return new Plan.Task(
-        reply -> {
-          new Thread(() -> reply.accept(Reply.OK)).start();
-          throw new IllegalStateException("as the test wants it");
-        });
+    return new Plan.Task(reply -> {
+      new Thread(() -> reply.accept(Reply.OK)).start();
+      throw new IllegalStateException("as the test wants it");
+    });
   }
 
   private static Reply big(Call call) {
@@ -217,12 +216,11 @@ final class TestServer implements AutoCloseable {
 
   /** Answers the calls that are held, and waits until nothing is counted for any client. */
   void awaitMemoryReleased() {
-    await(
-        () -> {
-          while (!held.isEmpty()) {
-            answer(0, "late");
-          }
-          return memory.usedBytes() == 0;
-        });
+    await(() -> {
+      while (!held.isEmpty()) {
+        answer(0, "late");
+      }
+      return memory.usedBytes() == 0;
+    });
   }
 }

@@ -35,14 +35,13 @@ class WaitTest {
   }
 
   private void awaitBlocked(int count) {
-    TestServer.await(
-        () -> {
-          try {
-            return other.send("INFO clients\r\n").bulk().contains("\nblocked_clients:" + count);
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
-        });
+    TestServer.await(() -> {
+      try {
+        return other.send("INFO clients\r\n").bulk().contains("\nblocked_clients:" + count);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    });
   }
 
   @Test

@@ -42,18 +42,17 @@ class AbandonedKeysTest {
   @BeforeEach
   void start() {
     simulation = Simulation.start(new Setup(1, 3, 1, Set.of(), true), directory);
-    simulation.network.setWeather(
-        (from, to, message, delayNanos) -> {
-          if (!(message instanceof EventMessages.Abandoned answer)) {
-            return new VirtualNetwork.Passage(List.of(delayNanos), false);
-          }
-          answer.entries().forEach(entry -> abandoned.add(new String(entry.key(), UTF_8)));
-          return switch (answers) {
-            case PROMPT -> new VirtualNetwork.Passage(List.of(delayNanos), false);
-            case LATE -> new VirtualNetwork.Passage(List.of(LATE_NANOS, 2 * LATE_NANOS), true);
-            case LOST -> new VirtualNetwork.Passage(List.of(), true);
-          };
-        });
+    simulation.network.setWeather((from, to, message, delayNanos) -> {
+      if (!(message instanceof EventMessages.Abandoned answer)) {
+        return new VirtualNetwork.Passage(List.of(delayNanos), false);
+      }
+      answer.entries().forEach(entry -> abandoned.add(new String(entry.key(), UTF_8)));
+      return switch (answers) {
+        case PROMPT -> new VirtualNetwork.Passage(List.of(delayNanos), false);
+        case LATE -> new VirtualNetwork.Passage(List.of(LATE_NANOS, 2 * LATE_NANOS), true);
+        case LOST -> new VirtualNetwork.Passage(List.of(), true);
+      };
+    });
     simulation.time.advanceMillis(5_000);
   }
 

@@ -87,12 +87,11 @@ class AbandonedPlacesTest extends MessageFixture {
   private static String keyOf(SimulatedNode member) {
     return IntStream.range(0, 100)
         .mapToObj(i -> "jobs" + i)
-        .filter(
-            key ->
-                NodeProbe.ownersOf(member.process().node(), new Key(key.getBytes(UTF_8)))
-                    .first()
-                    .value()
-                    .equals(member.name))
+        .filter(key ->
+            NodeProbe.ownersOf(member.process().node(), new Key(key.getBytes(UTF_8)))
+                .first()
+                .value()
+                .equals(member.name))
         .findFirst()
         .orElseThrow();
   }

@@ -109,11 +109,10 @@ class AbandonedWritesTest extends GatewayFixture {
     InlineClient setter = at(gateway).expect("PING", "+PONG");
     InlineClient impatient = at(gateway).expect("PING", "+PONG");
     InlineClient patient = at(gateway).expect("PING", "+PONG");
-    simulation.network.setWeather(
-        (from, to, message, drawnNanos) ->
-            new VirtualNetwork.Passage(
-                List.of(FaultInjector.isOfStep(message, "Forward") ? 1_200_000_000L : drawnNanos),
-                true));
+    simulation.network.setWeather((from, to, message, drawnNanos) ->
+        new VirtualNetwork.Passage(
+            List.of(FaultInjector.isOfStep(message, "Forward") ? 1_200_000_000L : drawnNanos),
+            true));
     setter.send("SET key old");
     patient.send("RPUSH list awaited");
     impatient.send("RPUSH list abandoned");
@@ -159,11 +158,10 @@ class AbandonedWritesTest extends GatewayFixture {
     loseFrom(gateway, "StoreRecord");
     fenced.send("SET fenced old");
     pass(10);
-    simulation.network.setWeather(
-        (from, to, message, drawnNanos) -> {
-          boolean isRecord = FaultInjector.isOfStep(message, "StoreRecord");
-          return new VirtualNetwork.Passage(List.of(isRecord ? 50_000_000L : drawnNanos), isRecord);
-        });
+    simulation.network.setWeather((from, to, message, drawnNanos) -> {
+      boolean isRecord = FaultInjector.isOfStep(message, "StoreRecord");
+      return new VirtualNetwork.Passage(List.of(isRecord ? 50_000_000L : drawnNanos), isRecord);
+    });
     committed.send("SET committed old");
     Runnable resume = pauseSoon(gateway);
     committed.endOutput();
@@ -216,12 +214,10 @@ class AbandonedWritesTest extends GatewayFixture {
 
   /** Sets the keys to "new", but holds their locks for 100 ms. */
   private InlineClient holdLocks(List<String> keys) {
-    simulation.network.setWeather(
-        (from, to, message, drawnNanos) -> {
-          boolean isRecord = FaultInjector.isOfStep(message, "StoreRecord");
-          return new VirtualNetwork.Passage(
-              List.of(isRecord ? 100_000_000L : drawnNanos), isRecord);
-        });
+    simulation.network.setWeather((from, to, message, drawnNanos) -> {
+      boolean isRecord = FaultInjector.isOfStep(message, "StoreRecord");
+      return new VirtualNetwork.Passage(List.of(isRecord ? 100_000_000L : drawnNanos), isRecord);
+    });
     InlineClient holder = at(member(0)).send("MSET " + String.join(" new ", keys) + " new");
     pass(20);
     return holder;
@@ -245,10 +241,9 @@ class AbandonedWritesTest extends GatewayFixture {
   }
 
   private void loseFrom(SimulatedNode node, String step) {
-    simulation.network.setWeather(
-        (from, to, message, drawnNanos) -> {
-          boolean isLost = from.equals(node.address) && FaultInjector.isOfStep(message, step);
-          return new VirtualNetwork.Passage(isLost ? List.of() : List.of(drawnNanos), false);
-        });
+    simulation.network.setWeather((from, to, message, drawnNanos) -> {
+      boolean isLost = from.equals(node.address) && FaultInjector.isOfStep(message, step);
+      return new VirtualNetwork.Passage(isLost ? List.of() : List.of(drawnNanos), false);
+    });
   }
 }

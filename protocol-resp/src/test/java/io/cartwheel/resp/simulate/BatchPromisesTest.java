@@ -90,11 +90,10 @@ class BatchPromisesTest {
     String tag =
         IntStream.iterate(0, i -> i + 1)
             .mapToObj(i -> "{" + i + "}")
-            .filter(
-                name -> {
-                  int partition = ownership.partitionOf(new Key(name.getBytes(UTF_8)));
-                  return ownership.of(partition).preferenceList().get(0).value().equals("n1");
-                })
+            .filter(name -> {
+              int partition = ownership.partitionOf(new Key(name.getBytes(UTF_8)));
+              return ownership.of(partition).preferenceList().get(0).value().equals("n1");
+            })
             .findFirst()
             .orElseThrow();
     List<Call> calls = new ArrayList<>();
@@ -184,17 +183,16 @@ class BatchPromisesTest {
     AtomicBoolean isCut = new AtomicBoolean();
     List<Call> calls = TakeoverWorkload.inBatch("{k}", last);
     calls.forEach(call -> call.orError("NOQUORUM"));
-    simulation.network.setWeather(
-        (from, to, message, drawnNanos) -> {
-          boolean isRecord = FaultInjector.isOfStep(message, "StoreRecord");
-          isCut.compareAndSet(false, isRecord);
-          boolean isLost =
-              isCut.get()
-                  && !isRecord
-                  && calls.get(0).reply == null
-                  && (from.equals(executor) || to.equals(executor));
-          return new VirtualNetwork.Passage(isLost ? List.of() : List.of(drawnNanos), false);
-        });
+    simulation.network.setWeather((from, to, message, drawnNanos) -> {
+      boolean isRecord = FaultInjector.isOfStep(message, "StoreRecord");
+      isCut.compareAndSet(false, isRecord);
+      boolean isLost =
+          isCut.get()
+              && !isRecord
+              && calls.get(0).reply == null
+              && (from.equals(executor) || to.equals(executor));
+      return new VirtualNetwork.Passage(isLost ? List.of() : List.of(drawnNanos), false);
+    });
     send(0, calls.size(), calls::get);
     simulation.await("commit record", isCut::get);
     return calls;
@@ -244,10 +242,9 @@ class BatchPromisesTest {
   }
 
   private void loseStep(String step) {
-    simulation.network.setWeather(
-        (from, to, message, drawnNanos) ->
-            new VirtualNetwork.Passage(
-                FaultInjector.isOfStep(message, step) ? List.of() : List.of(drawnNanos), false));
+    simulation.network.setWeather((from, to, message, drawnNanos) ->
+        new VirtualNetwork.Passage(
+            FaultInjector.isOfStep(message, step) ? List.of() : List.of(drawnNanos), false));
   }
 
   private List<Call> send(int node, int count, IntFunction<Call> command) {

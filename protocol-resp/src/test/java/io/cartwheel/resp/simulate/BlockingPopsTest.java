@@ -54,13 +54,12 @@ class BlockingPopsTest {
       simulation.setLevel("default", level);
     }
     simulation.time.advanceMillis(5_000);
-    simulation.network.setWeather(
-        (from, to, message, drawnNanos) ->
-            new VirtualNetwork.Passage(
-                FaultInjector.isOfStep(message, lostStep) || to.equals(deafNode)
-                    ? List.of()
-                    : List.of(ROUND_TRIP_NANOS / 2),
-                false));
+    simulation.network.setWeather((from, to, message, drawnNanos) ->
+        new VirtualNetwork.Passage(
+            FaultInjector.isOfStep(message, lostStep) || to.equals(deafNode)
+                ? List.of()
+                : List.of(ROUND_TRIP_NANOS / 2),
+            false));
   }
 
   @AfterEach

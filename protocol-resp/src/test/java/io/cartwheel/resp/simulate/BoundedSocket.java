@@ -111,11 +111,10 @@ final class BoundedSocket extends SimulatedSocket {
 
   @Override
   void afterLastByte(Runnable task) {
-    super.afterLastByte(
-        () -> {
-          link.client().accept(take(replies));
-          task.run();
-        });
+    super.afterLastByte(() -> {
+      link.client().accept(take(replies));
+      task.run();
+    });
   }
 
   private byte[] take(ByteBuf from) {

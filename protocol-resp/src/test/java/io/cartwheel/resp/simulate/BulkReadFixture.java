@@ -35,19 +35,17 @@ abstract class BulkReadFixture extends GatewayFixture {
 
   void hold(Rule rule) {
     sent.clear();
-    simulation.network.setWeather(
-        (from, to, message, nanos) -> {
-          Sent one = new Sent(from, to, message);
-          if (!(message instanceof Control)) {
-            sent.add(one);
-          }
-          boolean isHeld = rule.holds(one);
-          if (isHeld) {
-            held.add(one);
-          }
-          return new VirtualNetwork.Passage(
-              isHeld ? List.of() : List.of(CostMeter.DELAY_NANOS), false);
-        });
+    simulation.network.setWeather((from, to, message, nanos) -> {
+      Sent one = new Sent(from, to, message);
+      if (!(message instanceof Control)) {
+        sent.add(one);
+      }
+      boolean isHeld = rule.holds(one);
+      if (isHeld) {
+        held.add(one);
+      }
+      return new VirtualNetwork.Passage(isHeld ? List.of() : List.of(CostMeter.DELAY_NANOS), false);
+    });
   }
 
   void release() {

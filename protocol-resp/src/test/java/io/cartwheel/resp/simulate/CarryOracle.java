@@ -69,10 +69,9 @@ final class CarryOracle {
 
   private void checkGone(Set<Place> renamed) {
     KeyView.peek(source, renamed)
-        .forEach(
-            (key, left) -> {
-              throw new AssertionError("RENAME or MOVE leaves " + left.aspects + " at " + key);
-            });
+        .forEach((key, left) -> {
+          throw new AssertionError("RENAME or MOVE leaves " + left.aspects + " at " + key);
+        });
   }
 
   private void compare(Map<Place, KeyView> originals, Copy copy) {

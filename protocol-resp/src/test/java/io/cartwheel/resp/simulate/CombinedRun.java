@@ -248,16 +248,15 @@ final class CombinedRun {
         .ownership()
         .all()
         .map(owners -> owners.committed().subList(0, RACKS).stream().map(NodeName::value).toList())
-        .forEach(
-            owners ->
-                assertEquals(
-                    RACKS,
-                    site.nodes.stream()
-                        .filter(node -> owners.contains(node.name))
-                        .map(node -> node.rack)
-                        .distinct()
-                        .count(),
-                    "the racks of the owners " + owners));
+        .forEach(owners ->
+            assertEquals(
+                RACKS,
+                site.nodes.stream()
+                    .filter(node -> owners.contains(node.name))
+                    .map(node -> node.rack)
+                    .distinct()
+                    .count(),
+                "the racks of the owners " + owners));
   }
 
   private boolean hasHappened(Feature feature) {

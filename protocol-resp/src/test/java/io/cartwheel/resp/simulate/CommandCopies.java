@@ -77,14 +77,13 @@ final class CommandCopies implements Copies {
       UnaryOperator<Place> placeOfCopy,
       boolean usesRedisFormats) {
     List<Carrier.Problem> problems = new ArrayList<>();
-    calls.forEach(
-        (key, call) -> {
-          if (call.isRefused()) {
-            String error = call.texts().get(0);
-            problems.add(
-                new Carrier.Problem(key.database(), key.name(), error.split(" ", -1)[0], error));
-          }
-        });
+    calls.forEach((key, call) -> {
+      if (call.isRefused()) {
+        String error = call.texts().get(0);
+        problems.add(
+            new Carrier.Problem(key.database(), key.name(), error.split(" ", -1)[0], error));
+      }
+    });
     Map<Place, KeyView> found =
         KeyView.read(source, calls.keySet().stream().map(placeOfCopy).toList());
     SortedMap<Place, KeyView> views = new TreeMap<>();

@@ -55,12 +55,11 @@ class ConcurrentWritesTest {
     SimulatedNode node = sides.get(0);
     return IntStream.range(0, 100)
         .mapToObj(number -> "k" + number)
-        .filter(
-            key ->
-                NodeProbe.ownersOf(node.process().node(), new Key(key.getBytes(UTF_8)))
-                    .committed()
-                    .stream()
-                    .anyMatch(owner -> owner.value().equals(node.name)))
+        .filter(key ->
+            NodeProbe.ownersOf(node.process().node(), new Key(key.getBytes(UTF_8)))
+                .committed()
+                .stream()
+                .anyMatch(owner -> owner.value().equals(node.name)))
         .findFirst()
         .orElseThrow();
   }
@@ -73,17 +72,16 @@ class ConcurrentWritesTest {
   void equalValues_countAsOne_unlessATransactionMayHaveComputedThem() {
     String count = "return redis.call('SET', KEYS[1], (redis.call('GET', KEYS[1]) or 0) + 1)";
 
-    duringAPartition(
-        () -> {
-          for (SimulatedNode side : sides) {
-            at(side, List.of(new Call("SET", "alone", "on")));
-            at(
-                side,
-                Call.transaction(
-                    List.of(new Call("SET", "{t}a", "on"), new Call("SET", "{t}b", "on"))));
-            at(side, List.of(new Call("EVAL", count, 1, "count")));
-          }
-        });
+    duringAPartition(() -> {
+      for (SimulatedNode side : sides) {
+        at(side, List.of(new Call("SET", "alone", "on")));
+        at(
+            side,
+            Call.transaction(
+                List.of(new Call("SET", "{t}a", "on"), new Call("SET", "{t}b", "on"))));
+        at(side, List.of(new Call("EVAL", count, 1, "count")));
+      }
+    });
 
     assertEquals(List.of("on"), valuesOf("alone"));
     assertEquals(List.of("on", "on"), valuesOf("{t}a"));
@@ -96,11 +94,10 @@ class ConcurrentWritesTest {
     simulation.query(List.of(new Call("SADD", key, "a", "b"), new Call("EXPIRE", key, 3_600)));
     List<String> expiry = simulation.query("PEXPIRETIME", key).texts();
 
-    duringAPartition(
-        () -> {
-          at(sides.get(0), List.of(new Call("DEL", key)));
-          at(sides.get(1), List.of(new Call("SADD", key, "c")));
-        });
+    duringAPartition(() -> {
+      at(sides.get(0), List.of(new Call("DEL", key)));
+      at(sides.get(1), List.of(new Call("SADD", key, "c")));
+    });
 
     assertEquals(List.of("c"), simulation.query("SMEMBERS", key).texts());
     assertEquals(expiry, simulation.query("PEXPIRETIME", key).texts());

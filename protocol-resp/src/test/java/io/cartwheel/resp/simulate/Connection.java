@@ -122,15 +122,12 @@ final class Connection {
     this.channel = socket.apply(new SimulatedSocket.Link(time, loop, delayNanos, this::onBytes));
     simulation.connections.add(this);
     process.onKilled().add(() -> time.after(delayNanos, this::onBroken));
-    channel.atServer(
-        () -> {
-          if (!FrontEndProbe.open(process.frontEnd(), channel, index, isClusterPort)) {
-            throw new AssertionError(node + " refuses a connection");
-          }
-          channel
-              .closeFuture()
-              .addListener(closed -> channel.afterLastByte(this::onClosedByServer));
-        });
+    channel.atServer(() -> {
+      if (!FrontEndProbe.open(process.frontEnd(), channel, index, isClusterPort)) {
+        throw new AssertionError(node + " refuses a connection");
+      }
+      channel.closeFuture().addListener(closed -> channel.afterLastByte(this::onClosedByServer));
+    });
     send(new Call("HELLO", 3), () -> {});
     if (database != 0) {
       send(new Call("SELECT", database), () -> {});

@@ -212,12 +212,11 @@ class CostBudgetTest {
       long stagedBefore = stagedRows(cluster);
       AtomicInteger operations = new AtomicInteger();
       Map<Cost, Double> counts =
-          cluster.meter.measure(
-              () -> {
-                for (int run = 0; run < load.runs(); run++) {
-                  operations.addAndGet(load.run());
-                }
-              });
+          cluster.meter.measure(() -> {
+            for (int run = 0; run < load.runs(); run++) {
+              operations.addAndGet(load.run());
+            }
+          });
       double excused =
           Math.min(cluster.meter.emptyReads(), load.falsePositives() * operations.get());
       counts.merge(Cost.READS, -excused, Double::sum);

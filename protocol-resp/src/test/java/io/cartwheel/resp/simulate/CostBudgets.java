@@ -55,16 +55,15 @@ final class CostBudgets {
   /** The counts that exceed their budgets, and the budgets that are due to be lowered. */
   List<String> violations(String name, Map<Cost, Double> counts) {
     List<String> found = new ArrayList<>();
-    counts.forEach(
-        (cost, count) -> {
-          Double budget = row(name).get(cost);
-          String subject = name + " " + cost + ": " + text(count);
-          if (budget == null || budget > count * MAX_MARGIN + 2 * NOISE) {
-            found.add(subject + " needs a lower budget; run with -Dcartwheel.rewrite=true");
-          } else if (count > budget) {
-            found.add(subject + " exceeds the budget of " + text(budget));
-          }
-        });
+    counts.forEach((cost, count) -> {
+      Double budget = row(name).get(cost);
+      String subject = name + " " + cost + ": " + text(count);
+      if (budget == null || budget > count * MAX_MARGIN + 2 * NOISE) {
+        found.add(subject + " needs a lower budget; run with -Dcartwheel.rewrite=true");
+      } else if (count > budget) {
+        found.add(subject + " exceeds the budget of " + text(budget));
+      }
+    });
     return found;
   }
 

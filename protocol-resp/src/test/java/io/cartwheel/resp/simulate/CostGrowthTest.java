@@ -54,9 +54,8 @@ class CostGrowthTest {
     assertEquals(
         List.of(),
         GrowthCase.COMMANDS.all().stream()
-            .flatMap(
-                spec ->
-                    spec.subcommands().isEmpty() ? Stream.of(spec) : spec.subcommands().stream())
+            .flatMap(spec ->
+                spec.subcommands().isEmpty() ? Stream.of(spec) : spec.subcommands().stream())
             .filter(CostGrowthTest::isDataCommand)
             .map(CommandSpec::name)
             .filter(name -> !covered.contains(name))
@@ -172,27 +171,26 @@ class CostGrowthTest {
     GrowthTrial first = trials.get(0);
     Map<GrowthTrial, Map<Count, Long>> whenSmall = new HashMap<>();
     List<String> violations = new ArrayList<>();
-    bySize.forEach(
-        (size, ofSize) -> {
-          try (GrowthRig rig =
-              new GrowthRig(first.subject().section(), size, first.route().level(), directory)) {
-            if (first.route().place() == Place.GATEWAY) {
-              rig.addGateway(TestSettings.LIMITS);
+    bySize.forEach((size, ofSize) -> {
+      try (GrowthRig rig =
+          new GrowthRig(first.subject().section(), size, first.route().level(), directory)) {
+        if (first.route().place() == Place.GATEWAY) {
+          rig.addGateway(TestSettings.LIMITS);
+        }
+        for (GrowthTrial trial : ofSize) {
+          try {
+            Map<Count, Long> counts = measure(rig, trial, size);
+            if (size == trial.smallSize()) {
+              whenSmall.put(trial, counts);
+            } else if (whenSmall.containsKey(trial)) {
+              violations.addAll(violations(trial, whenSmall.get(trial), counts));
             }
-            for (GrowthTrial trial : ofSize) {
-              try {
-                Map<Count, Long> counts = measure(rig, trial, size);
-                if (size == trial.smallSize()) {
-                  whenSmall.put(trial, counts);
-                } else if (whenSmall.containsKey(trial)) {
-                  violations.addAll(violations(trial, whenSmall.get(trial), counts));
-                }
-              } catch (GrowthRig.WrongReply wrong) {
-                violations.add(trial + " at size " + size + ": " + wrong.getMessage());
-              }
-            }
+          } catch (GrowthRig.WrongReply wrong) {
+            violations.add(trial + " at size " + size + ": " + wrong.getMessage());
           }
-        });
+        }
+      }
+    });
     violations.forEach(line -> System.out.println("Cliff: " + line));
     assertTrue(
         violations.isEmpty(), () -> violations.size() + " cliffs, the first: " + violations.get(0));

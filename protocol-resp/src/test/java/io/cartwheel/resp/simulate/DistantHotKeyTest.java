@@ -85,13 +85,12 @@ class DistantHotKeyTest extends GatewayFixture {
       machines.put(member.address, member.machine);
     }
     long delayNanos = TimeUnit.MILLISECONDS.toNanos(millisApart);
-    simulation.network.setWeather(
-        (from, to, message, drawnNanos) -> {
-          boolean isNear = Objects.equals(machines.get(from), machines.get(to));
-          boolean isLost = message instanceof KeepRank && to.equals(rankLosingAddress);
-          return new VirtualNetwork.Passage(
-              isLost ? List.of() : List.of(drawnNanos + (isNear ? 0 : delayNanos)), false);
-        });
+    simulation.network.setWeather((from, to, message, drawnNanos) -> {
+      boolean isNear = Objects.equals(machines.get(from), machines.get(to));
+      boolean isLost = message instanceof KeepRank && to.equals(rankLosingAddress);
+      return new VirtualNetwork.Passage(
+          isLost ? List.of() : List.of(drawnNanos + (isNear ? 0 : delayNanos)), false);
+    });
     simulation.startAt(level);
     for (SimulatedNode member : simulation.nodes) {
       SimulatedNode gateway = newGateway();
@@ -129,10 +128,9 @@ class DistantHotKeyTest extends GatewayFixture {
 
   private void addScriptsOnTwoSlots() {
     createLargeHash();
-    addWriters(
-        () ->
-            "EVAL \"redis.call('HINCRBY', KEYS[1], ARGV[1], 1) return redis.call('INCR', KEYS[2])\" 2 big b f"
-                + random.nextInt(FIELDS));
+    addWriters(() ->
+        "EVAL \"redis.call('HINCRBY', KEYS[1], ARGV[1], 1) return redis.call('INCR', KEYS[2])\" 2 big b f"
+            + random.nextInt(FIELDS));
   }
 
   private void run(int millis) {
@@ -221,12 +219,11 @@ class DistantHotKeyTest extends GatewayFixture {
     SimulatedNode reader = startGateway();
     addAtEach(List.of(reader), 0, () -> "HGET big f1");
     List<KeepRank> ranks = new ArrayList<>();
-    simulation.observe(
-        (from, to, message, arrives) -> {
-          if (message instanceof KeepRank rank) {
-            ranks.add(rank);
-          }
-        });
+    simulation.observe((from, to, message, arrives) -> {
+      if (message instanceof KeepRank rank) {
+        ranks.add(rank);
+      }
+    });
     for (int millis = 0; ranks.isEmpty(); millis++) {
       assertTrue(millis < RUN_MILLIS, "no read has kept a rank");
       run(1);

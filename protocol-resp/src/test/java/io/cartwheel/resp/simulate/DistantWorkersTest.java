@@ -27,9 +27,8 @@ class DistantWorkersTest extends GatewayFixture {
     start(3, Consistency.EVENTUAL);
     startGateway();
     startGateway();
-    simulation.network.setWeather(
-        (from, to, message, drawnNanos) ->
-            new VirtualNetwork.Passage(List.of(DELAY_NANOS + drawnNanos), false));
+    simulation.network.setWeather((from, to, message, drawnNanos) ->
+        new VirtualNetwork.Passage(List.of(DELAY_NANOS + drawnNanos), false));
     List<SimulatedNode> nodes = simulation.allNodes();
     for (int i = 0; i < WORKERS; i++) {
       work(new Connection(simulation, nodes.get(i % nodes.size())));

@@ -142,10 +142,9 @@ class ExpiredEventsTest extends MessageFixture {
     simulation.time.after(
         CostMeter.DELAY_NANOS * 3 / 2,
         () ->
-            simulation.network.setWeather(
-                (from, to, message, nanos) ->
-                    new VirtualNetwork.Passage(
-                        List.of(from.equals(gateway.address) ? 400_000_000 : nanos), false)));
+            simulation.network.setWeather((from, to, message, nanos) ->
+                new VirtualNetwork.Passage(
+                    List.of(from.equals(gateway.address) ? 400_000_000 : nanos), false)));
 
     assertTrue(millisOf(() -> client.expect("PERSIST k", ":1")) > 300);
 
@@ -205,11 +204,10 @@ class ExpiredEventsTest extends MessageFixture {
     simulation.startAt(level);
     startGateway();
     pass(DETECTION_MILLIS);
-    simulation.network.setWeather(
-        (from, to, message, nanos) -> {
-          assertTrue(eventsIn(message).allMatch(event -> event.expiryMillis() == 0));
-          return new VirtualNetwork.Passage(List.of(nanos), false);
-        });
+    simulation.network.setWeather((from, to, message, nanos) -> {
+      assertTrue(eventsIn(message).allMatch(event -> event.expiryMillis() == 0));
+      return new VirtualNetwork.Passage(List.of(nanos), false);
+    });
 
     assertEventsAlternate();
 
@@ -265,13 +263,12 @@ class ExpiredEventsTest extends MessageFixture {
     SimulatedNode receiver = ownersOf("k").get(1);
     subscribeToExpiries(receiver);
     AtomicInteger sent = new AtomicInteger();
-    simulation.network.setWeather(
-        (from, to, message, nanos) -> {
-          if (to.equals(receiver.address)) {
-            eventsIn(message).forEach(event -> sent.incrementAndGet());
-          }
-          return new VirtualNetwork.Passage(List.of(nanos), false);
-        });
+    simulation.network.setWeather((from, to, message, nanos) -> {
+      if (to.equals(receiver.address)) {
+        eventsIn(message).forEach(event -> sent.incrementAndGet());
+      }
+      return new VirtualNetwork.Passage(List.of(nanos), false);
+    });
     InlineClient client = at(gateway(0));
     client.expect("MSET {k}removed v {k}overwritten v", "+OK").expect("SADD {k}set v", ":1");
     for (String key : List.of("removed", "overwritten", "set")) {

@@ -147,13 +147,12 @@ final class ExpiryWorkload implements Workload {
     // "If a node fails, it can come `clock.tolerance` late" (using/pubsub.md).
     simulation.time.advanceMillis(
         TTL_MILLIS + skewMillis + Timeout.EXPIRED_VALUE.millis + EVENT_MILLIS);
-    subscribers.forEach(
-        (connection, subscriber) -> {
-          subscriber.events.forEach(event -> checkTruth(subscriber, event));
-          if (connection.isOpen()) {
-            histories.values().forEach(history -> checkAnnounced(subscriber, history));
-          }
-        });
+    subscribers.forEach((connection, subscriber) -> {
+      subscriber.events.forEach(event -> checkTruth(subscriber, event));
+      if (connection.isOpen()) {
+        histories.values().forEach(history -> checkAnnounced(subscriber, history));
+      }
+    });
   }
 
   private long earliestExpiryNanos(Write write) {
@@ -185,11 +184,10 @@ final class ExpiryWorkload implements Workload {
     return (write.hasTakenEffect() || write.call.isUnknown())
         && expiryNanos <= byNanos
         && history.writes.stream()
-            .noneMatch(
-                later ->
-                    later.hasTakenEffect()
-                        && later.call.endedNanos < expiryNanos
-                        && replaces(later.call, write.call));
+            .noneMatch(later ->
+                later.hasTakenEffect()
+                    && later.call.endedNanos < expiryNanos
+                    && replaces(later.call, write.call));
   }
 
   /** At the higher levels, a write that runs late counts its time to live from then. */

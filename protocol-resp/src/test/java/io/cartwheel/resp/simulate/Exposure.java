@@ -29,9 +29,8 @@ record Exposure(Setup faults, int faultyOwners, int faultyMachines) {
       faulty.addAll(struck);
       hasHitExecutor |=
           uses.stream()
-              .anyMatch(
-                  use ->
-                      struck.contains(use.node) && window.overlaps(use.beganNanos, use.endedNanos));
+              .anyMatch(use ->
+                  struck.contains(use.node) && window.overlaps(use.beganNanos, use.endedNanos));
       if (!Collections.disjoint(struck, owners)) {
         faults.add(window.fault);
       }

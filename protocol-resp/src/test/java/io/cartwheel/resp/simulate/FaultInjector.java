@@ -85,10 +85,8 @@ final class FaultInjector {
     if (simulation.setup.hasWrongClocks()) {
       List<ClockFaults.Host> hosts =
           nodes.stream()
-              .map(
-                  it ->
-                      new ClockFaults.Host(
-                          it.clock, () -> it.isRunning() ? it.process().node() : null))
+              .map(it ->
+                  new ClockFaults.Host(it.clock, () -> it.isRunning() ? it.process().node() : null))
               .toList();
       clocks =
           new ClockFaults(

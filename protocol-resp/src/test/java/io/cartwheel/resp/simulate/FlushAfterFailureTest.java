@@ -73,11 +73,10 @@ class FlushAfterFailureTest {
   /** On the links that are behind, hints and repairs do not arrive, as under a long backlog. */
   private void reconnect(long delayNanos, BiPredicate<String, String> isBehind) {
     simulation.network.heal();
-    simulation.network.setWeather(
-        (from, to, message, drawnNanos) ->
-            new VirtualNetwork.Passage(
-                isBehind.test(from, to) && catchesUp(message) ? List.of() : List.of(delayNanos),
-                false));
+    simulation.network.setWeather((from, to, message, drawnNanos) ->
+        new VirtualNetwork.Passage(
+            isBehind.test(from, to) && catchesUp(message) ? List.of() : List.of(delayNanos),
+            false));
     simulation.await(
         "contact", () -> simulation.nodes.stream().allMatch(SimulatedNode::reachesAll));
     simulation.time.advanceMillis(DETECTION_MILLIS);
@@ -122,13 +121,12 @@ class FlushAfterFailureTest {
     split(List.of(stale), preferred.subList(1, nodes));
     assertEquals(List.of("OK"), at(other, "RING", "KEYSPACE", "SET", KEY, "FLUSH", "keep"));
     simulation.network.heal();
-    simulation.network.setWeather(
-        (from, to, message, drawnNanos) ->
-            new VirtualNetwork.Passage(
-                message instanceof Control.TellKeyspaces || message instanceof Control.TellTable
-                    ? List.of()
-                    : List.of(drawnNanos),
-                false));
+    simulation.network.setWeather((from, to, message, drawnNanos) ->
+        new VirtualNetwork.Passage(
+            message instanceof Control.TellKeyspaces || message instanceof Control.TellTable
+                ? List.of()
+                : List.of(drawnNanos),
+            false));
     simulation.await("contact", stale::reachesAll);
 
     assertEquals(List.of("OK"), at(stale, "FLUSHALL"));

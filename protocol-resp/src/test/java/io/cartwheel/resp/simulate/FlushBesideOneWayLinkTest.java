@@ -65,11 +65,10 @@ class FlushBesideOneWayLinkTest extends GatewayFixture {
 
   /** Late answers leave the victim with hints, which its last heartbeats report. */
   private void delayAnswersToVictim(long nanos) {
-    simulation.network.setWeather(
-        (from, to, message, drawnNanos) -> {
-          boolean isLate = to.equals(member(VICTIM).address) && !(message instanceof Control);
-          return new VirtualNetwork.Passage(List.of(isLate ? nanos : CostMeter.DELAY_NANOS), false);
-        });
+    simulation.network.setWeather((from, to, message, drawnNanos) -> {
+      boolean isLate = to.equals(member(VICTIM).address) && !(message instanceof Control);
+      return new VirtualNetwork.Passage(List.of(isLate ? nanos : CostMeter.DELAY_NANOS), false);
+    });
   }
 
   private void writeAtAllMembers() {

@@ -123,14 +123,13 @@ class FullDiskRemovalsTest extends RemovalFixture {
     ask("RPUSH", "log", Collections.nCopies(10, "x".repeat(126_000)));
     fillDisks();
     AtomicLong valueBytes = new AtomicLong();
-    simulation.observe(
-        (from, to, message, arrives) -> {
-          if (message instanceof Apply apply) {
-            apply.slice().rows().stream()
-                .filter(row -> RowNews.hasValueBeside(row.row(), Row.EMPTY))
-                .forEach(row -> valueBytes.addAndGet(row.sizeBytes()));
-          }
-        });
+    simulation.observe((from, to, message, arrives) -> {
+      if (message instanceof Apply apply) {
+        apply.slice().rows().stream()
+            .filter(row -> RowNews.hasValueBeside(row.row(), Row.EMPTY))
+            .forEach(row -> valueBytes.addAndGet(row.sizeBytes()));
+      }
+    });
 
     assertEquals(List.of("OK"), ask("LTRIM", "log", removed, -1));
 

@@ -96,10 +96,9 @@ class GatewayReadsTest extends BulkReadFixture {
     }
     SimulatedNode owner = ownersOf("{k}s").get(place);
     owner.setPaused(isFrozen);
-    simulation.network.setWeather(
-        (from, to, message, nanos) ->
-            new VirtualNetwork.Passage(
-                List.of(CostMeter.DELAY_NANOS * (from.equals(owner.address) ? 40 : 1)), false));
+    simulation.network.setWeather((from, to, message, nanos) ->
+        new VirtualNetwork.Passage(
+            List.of(CostMeter.DELAY_NANOS * (from.equals(owner.address) ? 40 : 1)), false));
     long[] waits = new long[3];
     for (int i = 0; i < 300; i++) {
       String command = i % 2 == 0 ? "GET {k}s" : "HGET {k}h f";
@@ -140,19 +139,15 @@ class GatewayReadsTest extends BulkReadFixture {
     boolean isString = command.startsWith("GET");
     simulation.query(
         IntStream.range(0, 1_000)
-            .mapToObj(
-                i ->
-                    isString
-                        ? new Call("SET", "s" + i, VALUE)
-                        : new Call("HSET", "h" + i, "f", VALUE))
+            .mapToObj(i ->
+                isString ? new Call("SET", "s" + i, VALUE) : new Call("HSET", "h" + i, "f", VALUE))
             .toList());
     pass(1_000);
-    return simulation.meter.measure(
-        () -> {
-          for (int i = 0; i < 1_000; i++) {
-            client.expect(command + i + (isString ? "" : " f"), "$200 " + VALUE);
-          }
-        });
+    return simulation.meter.measure(() -> {
+      for (int i = 0; i < 1_000; i++) {
+        client.expect(command + i + (isString ? "" : " f"), "$200 " + VALUE);
+      }
+    });
   }
 
   @Test

@@ -52,10 +52,8 @@ class GatewayRoundTripsTest extends GatewayFixture {
   void clientsOnDifferentMembersOfALargeKey_fetchThemTogether() {
     fill("ZADD", "ranks", i -> List.of(i, "m" + i));
     List<List<Call>> clients =
-        each(
-            i ->
-                Call.transaction(
-                    List.of(new Call("ZADD", "ranks", "CH", i * 97 + 0.5, member(i, 0)))));
+        each(i ->
+            Call.transaction(List.of(new Call("ZADD", "ranks", "CH", i * 97 + 0.5, member(i, 0)))));
 
     // A new node's concurrency limit would hold the clients back.
     run(List.of(IntStream.range(0, 1_000).mapToObj(i -> new Call("SET", "key" + i, i)).toList()));

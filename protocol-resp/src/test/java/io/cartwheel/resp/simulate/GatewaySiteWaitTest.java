@@ -31,14 +31,13 @@ class GatewaySiteWaitTest extends GatewayFixture {
   }
 
   private void delayLink(long millis) {
-    simulation.network.setWeather(
-        (from, to, message, drawnNanos) ->
-            new VirtualNetwork.Passage(
-                List.of(
-                    to.endsWith(SimulatedNode.SITE_PORT)
-                        ? TimeUnit.MILLISECONDS.toNanos(millis)
-                        : drawnNanos),
-                false));
+    simulation.network.setWeather((from, to, message, drawnNanos) ->
+        new VirtualNetwork.Passage(
+            List.of(
+                to.endsWith(SimulatedNode.SITE_PORT)
+                    ? TimeUnit.MILLISECONDS.toNanos(millis)
+                    : drawnNanos),
+            false));
   }
 
   @Test
@@ -68,12 +67,11 @@ class GatewaySiteWaitTest extends GatewayFixture {
   void wait_outlastsItsMember_andAnOutageOfTheOtherSite(boolean isKilled) {
     startLinked();
     List<String> asked = new ArrayList<>();
-    simulation.observe(
-        (from, to, message, arrives) -> {
-          if (message instanceof AwaitSites) {
-            asked.add(to.value());
-          }
-        });
+    simulation.observe((from, to, message, arrives) -> {
+      if (message instanceof AwaitSites) {
+        asked.add(to.value());
+      }
+    });
     second.nodes.forEach(SimulatedNode::kill);
     InlineClient client =
         at(gateway)

@@ -45,10 +45,9 @@ class GatewaySizeTest {
         .collect(groupingBy(GrowthCase::section, LinkedHashMap::new, toList()))
         .entrySet()
         .stream()
-        .map(
-            section ->
-                DynamicTest.dynamicTest(
-                    section.getKey().name(), () -> check(section.getKey(), section.getValue())));
+        .map(section ->
+            DynamicTest.dynamicTest(
+                section.getKey().name(), () -> check(section.getKey(), section.getValue())));
   }
 
   private void check(GrowthCase.Section section, List<GrowthCase> cases) {

@@ -93,14 +93,13 @@ class GatewaySpreadTest {
         .collect(groupingBy(GrowthCase::section, LinkedHashMap::new, toList()))
         .entrySet()
         .stream()
-        .map(
-            section ->
-                DynamicTest.dynamicTest(
-                    section.getKey().name(),
-                    () ->
-                        check(
-                            section.getKey().build(),
-                            section.getValue().stream().map(GatewaySpreadTest::loadOf).toList())));
+        .map(section ->
+            DynamicTest.dynamicTest(
+                section.getKey().name(),
+                () ->
+                    check(
+                        section.getKey().build(),
+                        section.getValue().stream().map(GatewaySpreadTest::loadOf).toList())));
   }
 
   private static Load loadOf(GrowthCase subject) {

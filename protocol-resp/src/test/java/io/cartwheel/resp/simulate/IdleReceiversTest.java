@@ -103,11 +103,10 @@ class IdleReceiversTest extends MessageFixture {
   @Test
   void nodesWithoutSubscribers_areSentNothing() {
     subscribe(member(0), "c");
-    simulation.network.setWeather(
-        (from, to, message, nanos) -> {
-          assertFalse(message instanceof EventMessages.Notify, message::toString);
-          return new VirtualNetwork.Passage(List.of(nanos), false);
-        });
+    simulation.network.setWeather((from, to, message, nanos) -> {
+      assertFalse(message instanceof EventMessages.Notify, message::toString);
+      return new VirtualNetwork.Passage(List.of(nanos), false);
+    });
 
     at(member(0)).expect("PUBLISH c m", ":1");
     subscribe(member(0), "second");
@@ -115,10 +114,9 @@ class IdleReceiversTest extends MessageFixture {
 
   @Test
   void firstSubscriber_waitsUntilAllPublishersKnow() {
-    simulation.network.setWeather(
-        (from, to, message, nanos) ->
-            new VirtualNetwork.Passage(
-                List.of(message instanceof EventMessages.Notify ? 100_000_000 : nanos), true));
+    simulation.network.setWeather((from, to, message, nanos) ->
+        new VirtualNetwork.Passage(
+            List.of(message instanceof EventMessages.Notify ? 100_000_000 : nanos), true));
 
     for (SimulatedNode node : allNodes()) {
       subscribe(node, node.name);
@@ -137,9 +135,8 @@ class IdleReceiversTest extends MessageFixture {
     InlineClient subscriber = subscribe(gateway(0), "c");
 
     // The gateway repeats its announcement when the member wakes, but that is lost.
-    simulation.network.setWeather(
-        (from, to, message, nanos) ->
-            new VirtualNetwork.Passage(isAnnouncement(message) ? List.of() : List.of(nanos), true));
+    simulation.network.setWeather((from, to, message, nanos) ->
+        new VirtualNetwork.Passage(isAnnouncement(message) ? List.of() : List.of(nanos), true));
     publisher.send("PUBLISH c m");
     member(0).setPaused(false);
 

@@ -126,10 +126,9 @@ class ImpairedRemovalsTest extends RemovalFixture {
   }
 
   private void loseMessages(Predicate<Message> isLost) {
-    simulation.network.setWeather(
-        (from, to, message, drawnNanos) ->
-            new VirtualNetwork.Passage(
-                isLost.test(message) ? List.of() : List.of(CostMeter.DELAY_NANOS), false));
+    simulation.network.setWeather((from, to, message, drawnNanos) ->
+        new VirtualNetwork.Passage(
+            isLost.test(message) ? List.of() : List.of(CostMeter.DELAY_NANOS), false));
   }
 
   @Test

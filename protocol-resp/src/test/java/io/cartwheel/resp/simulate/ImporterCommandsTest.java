@@ -252,10 +252,8 @@ class ImporterCommandsTest {
   void release_takesSmallerPages_ifOneExceedsTheMemoryOfATransaction() {
     List<String> keys = IntStream.range(0, 60).mapToObj(i -> "SET " + i + " v PXAT 1000").toList();
     batch("", keys.toArray(String[]::new));
-    cluster.nodes.forEach(
-        one ->
-            one.nodeLimits =
-                TestSettings.limits(1 << 10, 10, 100, 86_400_000, 5_000, 0, 0, 128 << 10));
+    cluster.nodes.forEach(one ->
+        one.nodeLimits = TestSettings.limits(1 << 10, 10, 100, 86_400_000, 5_000, 0, 0, 128 << 10));
     restartAll();
     assertEquals(60, end());
     assertEquals("", run("KEYS *"));

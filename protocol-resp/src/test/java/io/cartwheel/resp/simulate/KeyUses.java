@@ -67,10 +67,8 @@ final class KeyUses {
           Exposure.of(simulation.setup, windows, Set.copyOf(simulation.nodes), List.of(call)));
     }
     return use.keys.stream()
-        .map(
-            key ->
-                Exposure.of(
-                    simulation.setup, windows, ownersOf(key, use.ownership), byKey.get(key)));
+        .map(key ->
+            Exposure.of(simulation.setup, windows, ownersOf(key, use.ownership), byKey.get(key)));
   }
 
   private Set<SimulatedNode> ownersOf(Key key, Ownership ownership) {

@@ -97,13 +97,12 @@ final class KeyView {
     Map<Place, Call> expiries = askEach(cluster, keys, key -> new Call("PEXPIRETIME", key.name));
     SortedMap<Place, KeyView> views = new TreeMap<>();
     askEach(cluster, keys, key -> new Call("TYPE", key.name))
-        .forEach(
-            (key, type) -> {
-              long expiryMillis = Long.parseLong(expiries.get(key).texts().get(0));
-              if (!type.texts().equals(List.of("none"))) {
-                views.put(key, new KeyView(key.name, type.texts().get(0), expiryMillis));
-              }
-            });
+        .forEach((key, type) -> {
+          long expiryMillis = Long.parseLong(expiries.get(key).texts().get(0));
+          if (!type.texts().equals(List.of("none"))) {
+            views.put(key, new KeyView(key.name, type.texts().get(0), expiryMillis));
+          }
+        });
     answer(cluster, views, KeyView::aboutValue);
     answer(cluster, views, KeyView::aboutParts);
     return views;
@@ -254,10 +253,8 @@ final class KeyView {
         cluster,
         questions.keySet(),
         key -> questions.get(key).stream().map(Question::call).toList());
-    questions.forEach(
-        (key, asked) ->
-            asked.forEach(
-                one -> views.get(key).aspects.put(one.aspect, one.lines.apply(one.call))));
+    questions.forEach((key, asked) ->
+        asked.forEach(one -> views.get(key).aspects.put(one.aspect, one.lines.apply(one.call))));
   }
 
   static SortedMap<Place, Call> askEach(

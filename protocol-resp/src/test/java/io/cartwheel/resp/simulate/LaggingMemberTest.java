@@ -132,15 +132,11 @@ class LaggingMemberTest extends GatewayFixture {
   }
 
   private long millisOfLoad(InlineClient client) {
-    return millisOf(
-        () -> {
-          for (int i = 0; i < 100; i++) {
-            client
-                .expect("INCR n" + i, ":")
-                .expect("GET n" + i, "$1")
-                .expect("HGETALL h" + i, "*0");
-          }
-        });
+    return millisOf(() -> {
+      for (int i = 0; i < 100; i++) {
+        client.expect("INCR n" + i, ":").expect("GET n" + i, "$1").expect("HGETALL h" + i, "*0");
+      }
+    });
   }
 
   @Test
@@ -167,14 +163,13 @@ class LaggingMemberTest extends GatewayFixture {
     simulation.setKeyspace("blind:", "CONSISTENCY", "eventual", "FORCE");
     SimulatedNode slow = ownersOf("n").get(0);
     Set<String> sequencers = new HashSet<>();
-    simulation.network.setWeather(
-        (from, to, message, nanos) -> {
-          if (FaultInjector.isOfStep(message, "Reserve")) {
-            sequencers.add(to);
-          }
-          return new VirtualNetwork.Passage(
-              List.of(to.equals(slow.address) ? 50_000_000 : nanos), false);
-        });
+    simulation.network.setWeather((from, to, message, nanos) -> {
+      if (FaultInjector.isOfStep(message, "Reserve")) {
+        sequencers.add(to);
+      }
+      return new VirtualNetwork.Passage(
+          List.of(to.equals(slow.address) ? 50_000_000 : nanos), false);
+    });
     at(member(0)).expect("SUBSCRIBE c", "*3");
     pass(4_000);
     client.expect("INCR n", ":1");

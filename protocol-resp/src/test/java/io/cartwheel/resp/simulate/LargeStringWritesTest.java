@@ -75,11 +75,10 @@ class LargeStringWritesTest {
     List<Call> calls =
         IntStream.range(0, 8)
             .mapToObj(i -> "{k}" + i)
-            .map(
-                key ->
-                    isScript
-                        ? new Call("EVAL", script, 1, key, length - 1)
-                        : new Call("SETRANGE", key, length - 1, "x"))
+            .map(key ->
+                isScript
+                    ? new Call("EVAL", script, 1, key, length - 1)
+                    : new Call("SETRANGE", key, length - 1, "x"))
             .toList();
     List<Call> ended = new ArrayList<>();
     for (Call call : calls) {
@@ -134,10 +133,9 @@ class LargeStringWritesTest {
     double sent =
         simulation
             .meter
-            .measure(
-                () ->
-                    assertTrue(
-                        simulation.query(new Connection(simulation, node), calls).isAcknowledged()))
+            .measure(() ->
+                assertTrue(
+                    simulation.query(new Connection(simulation, node), calls).isAcknowledged()))
             .get(CostMeter.Cost.BYTES);
     simulation.time.advanceMillis(10);
     long stored = writtenBytes() - written;

@@ -159,20 +159,19 @@ class LatecomersTest extends GatewayFixture {
   }
 
   private void holdLocks(SimulatedNode executor) {
-    simulation.network.setWeather(
-        (from, to, message, nanos) -> {
-          storedRecords += FaultInjector.isOfStep(message, "StoreRecord") ? 1 : 0;
-          boolean isHeld = isHolding && to.equals(executor.address) && isLock(message);
-          if (isHeld) {
-            held.add(() -> simulation.network.inject(from, to, message));
-          }
-          boolean isDropped =
-              dropsInquiries
-                  && to.equals(executor.address)
-                  && FaultInjector.isOfStep(message, "Inquire|Wound");
-          return new VirtualNetwork.Passage(
-              isHeld || isDropped ? List.of() : List.of(CostMeter.DELAY_NANOS), false);
-        });
+    simulation.network.setWeather((from, to, message, nanos) -> {
+      storedRecords += FaultInjector.isOfStep(message, "StoreRecord") ? 1 : 0;
+      boolean isHeld = isHolding && to.equals(executor.address) && isLock(message);
+      if (isHeld) {
+        held.add(() -> simulation.network.inject(from, to, message));
+      }
+      boolean isDropped =
+          dropsInquiries
+              && to.equals(executor.address)
+              && FaultInjector.isOfStep(message, "Inquire|Wound");
+      return new VirtualNetwork.Passage(
+          isHeld || isDropped ? List.of() : List.of(CostMeter.DELAY_NANOS), false);
+    });
   }
 
   private static boolean isLock(Message message) {

@@ -116,11 +116,10 @@ abstract class LinearizableScenario {
     sent.add(message);
     boolean isLost =
         losses.stream()
-            .anyMatch(
-                loss ->
-                    has(loss.from, from)
-                        && has(loss.to, to)
-                        && FaultInjector.isOfStep(message, loss.step));
+            .anyMatch(loss ->
+                has(loss.from, from)
+                    && has(loss.to, to)
+                    && FaultInjector.isOfStep(message, loss.step));
     return new VirtualNetwork.Passage(isLost ? List.of() : List.of(delayNanos), false);
   }
 

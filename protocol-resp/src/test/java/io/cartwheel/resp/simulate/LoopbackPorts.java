@@ -170,12 +170,11 @@ final class LoopbackPorts implements Closeable {
       ByteBuf bytes = Unpooled.copiedBuffer(input.flip());
       // The empty line that keeps a connection alive gets no reply.
       awaitsReply |= bytes.readableBytes() > 2;
-      loop.execute(
-          () -> {
-            if (isOpen()) {
-              writeInbound(bytes);
-            }
-          });
+      loop.execute(() -> {
+        if (isOpen()) {
+          writeInbound(bytes);
+        }
+      });
     }
 
     void transmit() throws IOException {

@@ -89,9 +89,8 @@ class LostSeedsTest extends ScalingFixture {
     SimulatedNode dialled = member(index);
     separate(range(0, 3).stream().filter(seed -> seed != dialled).toList());
     List<String> others = range(3, 6).stream().map(node -> node.address).toList();
-    simulation.network.setWeather(
-        (from, to, message, nanos) ->
-            new VirtualNetwork.Passage(others.contains(from) ? List.of() : List.of(nanos), false));
+    simulation.network.setWeather((from, to, message, nanos) ->
+        new VirtualNetwork.Passage(others.contains(from) ? List.of() : List.of(nanos), false));
 
     dialled.start();
     pass(500);

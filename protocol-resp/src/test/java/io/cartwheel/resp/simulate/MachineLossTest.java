@@ -66,14 +66,13 @@ class MachineLossTest extends GatewayFixture {
     List<String> prizes = IntStream.range(0, KEYS).mapToObj(i -> "{" + member + i + "}").toList();
     prizes.forEach(prize -> at(survivor).expect("SET " + prize + " gold", "+OK"));
     List<String> machine = List.of(member.address, gateway.address);
-    simulation.network.setWeather(
-        (from, to, message, drawnNanos) -> {
-          boolean isLost =
-              machine.contains(from)
-                  && !machine.contains(to)
-                  && FaultInjector.isOfStep(message, "StoreRecord|Apply|ApplyAll");
-          return new VirtualNetwork.Passage(isLost ? List.of() : List.of(drawnNanos), false);
-        });
+    simulation.network.setWeather((from, to, message, drawnNanos) -> {
+      boolean isLost =
+          machine.contains(from)
+              && !machine.contains(to)
+              && FaultInjector.isOfStep(message, "StoreRecord|Apply|ApplyAll");
+      return new VirtualNetwork.Passage(isLost ? List.of() : List.of(drawnNanos), false);
+    });
     List<InlineClient> firsts = takeAll(prizes, gateway, "first");
     pass(40);
     List<Runnable> resumptions = List.of(member.pause(), gateway.pause());
@@ -99,13 +98,12 @@ class MachineLossTest extends GatewayFixture {
   /** The members that get a commit record for one write. */
   private Set<SimulatedNode> witnessesOf(SimulatedNode executor, String key) {
     List<String> addresses = new ArrayList<>();
-    simulation.network.setWeather(
-        (from, to, message, drawnNanos) -> {
-          if (from.equals(executor.address) && FaultInjector.isOfStep(message, "StoreRecord")) {
-            addresses.add(to);
-          }
-          return new VirtualNetwork.Passage(List.of(drawnNanos), false);
-        });
+    simulation.network.setWeather((from, to, message, drawnNanos) -> {
+      if (from.equals(executor.address) && FaultInjector.isOfStep(message, "StoreRecord")) {
+        addresses.add(to);
+      }
+      return new VirtualNetwork.Passage(List.of(drawnNanos), false);
+    });
     at(executor).expect("INCR " + key, ":");
     pass(20);
     return Set.copyOf(

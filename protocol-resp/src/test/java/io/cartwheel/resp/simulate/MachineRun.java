@@ -162,14 +162,13 @@ final class MachineRun {
     simulation.log(plan::toString);
     startNodes();
     addWorkloads();
-    simulation.observe(
-        (from, to, message, arrives) -> {
-          if (message instanceof StoreRecord) {
-            simulation.gateways.all.stream()
-                .filter(gateway -> gateway.name.equals(from.value()))
-                .forEach(gateway -> committer = gateway);
-          }
-        });
+    simulation.observe((from, to, message, arrives) -> {
+      if (message instanceof StoreRecord) {
+        simulation.gateways.all.stream()
+            .filter(gateway -> gateway.name.equals(from.value()))
+            .forEach(gateway -> committer = gateway);
+      }
+    });
     WorkloadRun.runPhases(simulation, workloads, this::runOutages, Timeout.HEARTBEAT.millis);
     simulation.gateways.checkEmpty();
     return simulation.report();

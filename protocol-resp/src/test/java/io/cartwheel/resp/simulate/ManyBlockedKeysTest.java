@@ -91,12 +91,11 @@ class ManyBlockedKeysTest {
   /** From the command's arrival, through a renewal, until it has given up its places. */
   private Map<Cost, Double> costOf(Command command, int keyCount) {
     List<String> keys = keysFor(command, keyCount + ":", keyCount);
-    return simulation.meter.measure(
-        () -> {
-          Call blocked = begin(command.waitingFor(keys));
-          simulation.time.advanceMillis(BlockingQueues.RENEWAL_MILLIS + 2_000);
-          assertServedWithinASecond(command, blocked, keys.get(keyCount - 1));
-        });
+    return simulation.meter.measure(() -> {
+      Call blocked = begin(command.waitingFor(keys));
+      simulation.time.advanceMillis(BlockingQueues.RENEWAL_MILLIS + 2_000);
+      assertServedWithinASecond(command, blocked, keys.get(keyCount - 1));
+    });
   }
 
   @ParameterizedTest

@@ -71,11 +71,10 @@ class MessageOrderTest extends GatewayFixture {
   void writesThatPublishNothing_sendNoSignal() {
     start(3, Consistency.EVENTUAL);
     at(other(0)).expect("CONFIG SET notify-keyspace-events Kl", "+OK");
-    lose(
-        message -> {
-          assertFalse(isSignal(message), message::toString);
-          return false;
-        });
+    lose(message -> {
+      assertFalse(isSignal(message), message::toString);
+      return false;
+    });
 
     at(other(0))
         .expect("EVAL \"return redis.call('INCR', KEYS[1])\" 1 key", ":1")
@@ -214,9 +213,8 @@ class MessageOrderTest extends GatewayFixture {
     start(3, Consistency.EVENTUAL);
     InlineClient subscriber = subscribe();
     InlineClient publisher = at(other(1)).expect(STEP, ":1");
-    lose(
-        message ->
-            message instanceof MergeMessages.Merged || message instanceof MergeMessages.MergedAll);
+    lose(message ->
+        message instanceof MergeMessages.Merged || message instanceof MergeMessages.MergedAll);
 
     publisher.send(STEP);
     simulation.await("reply", publisher::hasReply);
@@ -262,10 +260,9 @@ class MessageOrderTest extends GatewayFixture {
   @Test
   void transactionThatAwaitsItsLock_notifiesALaterSubscriber() {
     start(3, Consistency.LINEARIZABLE);
-    simulation.network.setWeather(
-        (from, to, message, nanos) ->
-            new VirtualNetwork.Passage(
-                List.of(FaultInjector.isOfStep(message, "Lock.*") ? 100_000_000L : nanos), true));
+    simulation.network.setWeather((from, to, message, nanos) ->
+        new VirtualNetwork.Passage(
+            List.of(FaultInjector.isOfStep(message, "Lock.*") ? 100_000_000L : nanos), true));
     InlineClient writer = at(other(0)).send("INCR key");
     pass(5);
 
@@ -343,13 +340,12 @@ class MessageOrderTest extends GatewayFixture {
 
   /** Drops the frames that hold nothing but such messages. */
   private void lose(Predicate<Message> isLost) {
-    simulation.network.setWeather(
-        (from, to, message, nanos) ->
-            new VirtualNetwork.Passage(
-                partsOf(message).filter(isLost.negate()).toList().isEmpty()
-                    ? List.of()
-                    : List.of(nanos),
-                false));
+    simulation.network.setWeather((from, to, message, nanos) ->
+        new VirtualNetwork.Passage(
+            partsOf(message).filter(isLost.negate()).toList().isEmpty()
+                ? List.of()
+                : List.of(nanos),
+            false));
   }
 
   private static Stream<Message> partsOf(Message message) {

@@ -172,18 +172,17 @@ class MessageRoutesTest extends MessageFixture {
     subscribe(member(1), "c");
     pass(DETECTION_MILLIS);
     AtomicBoolean hasRefused = new AtomicBoolean();
-    simulation.network.setWeather(
-        (from, to, message, nanos) -> {
-          if (message instanceof EventMessages.Notify batch && !hasRefused.getAndSet(true)) {
-            simulation.time.afterMillis(
-                1,
-                () ->
-                    simulation.network.inject(
-                        member(1).address, member(0).address, new Message.Overloaded(batch.id())));
-            return new VirtualNetwork.Passage(List.of(), false);
-          }
-          return new VirtualNetwork.Passage(List.of(nanos), false);
-        });
+    simulation.network.setWeather((from, to, message, nanos) -> {
+      if (message instanceof EventMessages.Notify batch && !hasRefused.getAndSet(true)) {
+        simulation.time.afterMillis(
+            1,
+            () ->
+                simulation.network.inject(
+                    member(1).address, member(0).address, new Message.Overloaded(batch.id())));
+        return new VirtualNetwork.Passage(List.of(), false);
+      }
+      return new VirtualNetwork.Passage(List.of(nanos), false);
+    });
 
     member(0)
         .process()
@@ -200,11 +199,10 @@ class MessageRoutesTest extends MessageFixture {
     prepare(3);
     member(0).build = new Build(new VersionRange(1, 5), version -> true);
     simulation.startAt(Consistency.EVENTUAL);
-    simulation.network.setWeather(
-        (from, to, message, nanos) -> {
-          assertTrue(isOfVersionFive(message), message::toString);
-          return new VirtualNetwork.Passage(List.of(nanos), false);
-        });
+    simulation.network.setWeather((from, to, message, nanos) -> {
+      assertTrue(isOfVersionFive(message), message::toString);
+      return new VirtualNetwork.Passage(List.of(nanos), false);
+    });
     assertHears(startGateway(), member(0));
     assertHears(gateway(0), startGateway());
     InlineClient subscriber = subscribe(gateway(0), "c");

@@ -48,7 +48,8 @@ final class MessageWorkload implements Workload {
           or redis.call('INCR', ARGV[i])
       end
       redis.call('PUBLISH', ARGV[1], ARGV[2])
-      return numbers""";
+      return numbers\
+      """;
 
   private static final String TOGGLE =
       "return redis.call('ZREM', KEYS[1], 'on') == 1 or redis.call('ZADD', KEYS[1], 1, 'on')";
@@ -113,10 +114,9 @@ final class MessageWorkload implements Workload {
     boolean isDelivery =
         message instanceof EventMessages.Notify batch
             && batch.notices().stream()
-                .anyMatch(
-                    notice ->
-                        notice instanceof ClusterEvent.Broadcast
-                            || notice instanceof ClusterEvent.Unawaited);
+                .anyMatch(notice ->
+                    notice instanceof ClusterEvent.Broadcast
+                        || notice instanceof ClusterEvent.Unawaited);
     return isDelivery && random.nextInt(4) == 0 ? random.nextLong(MAX_LAG_NANOS) : 0;
   }
 
@@ -225,18 +225,17 @@ final class MessageWorkload implements Workload {
     // The last messages may still be on their way from the nodes to the subscribers.
     simulation.time.advanceMillis(WATCH_MILLIS);
     isChecked = true;
-    subscribers.forEach(
-        (connection, subscriber) -> {
-          checkArrivals(subscriber, connection.isOpen());
-          if (connection.gapNanos != null) {
-            checkClosing(subscriber, connection.gapNanos);
-          }
-          checkConnectionOrder(subscriber.posts);
-          COUNTERS.forEach(counter -> checkKeyOrder(subscriber.posts, counter));
-          checkAlternation(subscriber);
-          simulation.count("messages", subscriber.posts.size());
-          simulation.count("notifications", subscriber.notifications.size());
-        });
+    subscribers.forEach((connection, subscriber) -> {
+      checkArrivals(subscriber, connection.isOpen());
+      if (connection.gapNanos != null) {
+        checkClosing(subscriber, connection.gapNanos);
+      }
+      checkConnectionOrder(subscriber.posts);
+      COUNTERS.forEach(counter -> checkKeyOrder(subscriber.posts, counter));
+      checkAlternation(subscriber);
+      simulation.count("messages", subscriber.posts.size());
+      simulation.count("notifications", subscriber.notifications.size());
+    });
   }
 
   private void checkArrivals(Subscriber subscriber, boolean isStillOpen) {
@@ -294,15 +293,13 @@ final class MessageWorkload implements Workload {
         .filter(outage -> outage.beganNanos() < untilNanos)
         .reduce((earlier, later) -> later)
         .filter(outage -> outage.kind() == MachineOutages.Kind.CUT)
-        .filter(
-            cut ->
-                posts.stream()
-                    .filter(post -> cut.nodes().contains(post.call.node))
-                    .filter(post -> post.call.endedNanos > cut.beganNanos() + aloneNanos)
-                    .anyMatch(
-                        post ->
-                            post.call.endedNanos < cut.endNanos()
-                                || hasMissed(subscriber, post, untilNanos)))
+        .filter(cut ->
+            posts.stream()
+                .filter(post -> cut.nodes().contains(post.call.node))
+                .filter(post -> post.call.endedNanos > cut.beganNanos() + aloneNanos)
+                .anyMatch(post ->
+                    post.call.endedNanos < cut.endNanos()
+                        || hasMissed(subscriber, post, untilNanos)))
         .isPresent();
   }
 

@@ -253,13 +253,12 @@ final class Operator {
     for (SimulatedNode node : nodes) {
       if (node.isServing() && node.count("transaction.blocked-keys") > 0) {
         node.admin()
-            .unblock(
-                keys -> {
-                  if (keys > 0) {
-                    simulation.count("unblockings");
-                    simulation.log(() -> node + " is unblocked");
-                  }
-                });
+            .unblock(keys -> {
+              if (keys > 0) {
+                simulation.count("unblockings");
+                simulation.log(() -> node + " is unblocked");
+              }
+            });
       }
     }
     simulation.time.afterMillis(10 * POLL_MILLIS, this::keepUnblocking);

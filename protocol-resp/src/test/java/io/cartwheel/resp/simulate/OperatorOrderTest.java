@@ -47,11 +47,9 @@ class OperatorOrderTest {
   @Test
   void scriptsAndTransactions_waitForTheClusterVersion() {
     simulation = Simulation.prepare(new Setup(1, 3, 1, Set.of(), true), directory);
-    simulation.network.setWeather(
-        (from, to, message, nanos) ->
-            new VirtualNetwork.Passage(
-                FaultInjector.isOfStep(message, "TellVersion") ? List.of() : List.of(nanos),
-                false));
+    simulation.network.setWeather((from, to, message, nanos) ->
+        new VirtualNetwork.Passage(
+            FaultInjector.isOfStep(message, "TellVersion") ? List.of() : List.of(nanos), false));
     simulation.nodes.forEach(SimulatedNode::start);
     SimulatedNode node = simulation.nodes.get(0);
     simulation.await("ring", () -> simulation.nodes.stream().allMatch(SimulatedNode::reachesAll));

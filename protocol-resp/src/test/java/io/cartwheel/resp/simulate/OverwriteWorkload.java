@@ -57,15 +57,14 @@ final class OverwriteWorkload implements Workload {
   public void check() {
     for (Target target : targets) {
       Set<String> stored = Set.copyOf(simulation.query(target.list).texts());
-      target.adds.forEach(
-          (element, add) -> {
-            if (stored.contains(element) ? add.isRefused() : add.isAcknowledged()) {
-              throw new AssertionError(target.list + " contradicts " + add);
-            }
-            if (add.reply instanceof Reply.Error && !simulation.setup.losesContact()) {
-              throw new AssertionError("failed though only one node was down: " + add);
-            }
-          });
+      target.adds.forEach((element, add) -> {
+        if (stored.contains(element) ? add.isRefused() : add.isAcknowledged()) {
+          throw new AssertionError(target.list + " contradicts " + add);
+        }
+        if (add.reply instanceof Reply.Error && !simulation.setup.losesContact()) {
+          throw new AssertionError("failed though only one node was down: " + add);
+        }
+      });
     }
   }
 }

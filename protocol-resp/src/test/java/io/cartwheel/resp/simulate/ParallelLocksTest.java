@@ -173,17 +173,16 @@ class ParallelLocksTest extends GatewayFixture {
   }
 
   private void holdClaims(SimulatedNode gateway, List<SimulatedNode> owners) {
-    simulation.network.setWeather(
-        (from, to, message, nanos) -> {
-          boolean isHeld =
-              from.equals(gateway.address)
-                  && owners.stream().anyMatch(owner -> owner.address.equals(to))
-                  && FaultInjector.isOfStep(message, "LockAll|LockAndFetch");
-          if (isHeld) {
-            held.add(() -> simulation.network.inject(from, to, message));
-          }
-          return new VirtualNetwork.Passage(isHeld ? List.of() : List.of(nanos), false);
-        });
+    simulation.network.setWeather((from, to, message, nanos) -> {
+      boolean isHeld =
+          from.equals(gateway.address)
+              && owners.stream().anyMatch(owner -> owner.address.equals(to))
+              && FaultInjector.isOfStep(message, "LockAll|LockAndFetch");
+      if (isHeld) {
+        held.add(() -> simulation.network.inject(from, to, message));
+      }
+      return new VirtualNetwork.Passage(isHeld ? List.of() : List.of(nanos), false);
+    });
   }
 
   private void release() {

@@ -139,11 +139,10 @@ final class PartialFailure {
     simulation.network.restoreLinks();
     allNodes()
         .filter(stopped::contains)
-        .forEach(
-            node -> {
-              node.setPaused(false);
-              node.start();
-            });
+        .forEach(node -> {
+          node.setPaused(false);
+          node.start();
+        });
   }
 
   private Stream<SimulatedNode> allNodes() {

@@ -60,11 +60,10 @@ class PartialFailureTest extends GatewayFixture {
     cut(gateway, member(1), member(2));
 
     Set<String> outcomes = new HashSet<>();
-    forEachKey(
-        i ->
-            outcomes.add(
-                workers.get(i).reply().split(" ", -1)[0]
-                    + at(member(0)).send("LLEN jobs" + i).reply()));
+    forEachKey(i ->
+        outcomes.add(
+            workers.get(i).reply().split(" ", -1)[0]
+                + at(member(0)).send("LLEN jobs" + i).reply()));
 
     assertEquals(Set.of("$3:0", "-NOQUORUM:1"), outcomes);
   }
@@ -102,12 +101,11 @@ class PartialFailureTest extends GatewayFixture {
     List<SimulatedNode> peers = simulation.nodes.stream().filter(node -> node != executor).toList();
     for (SimulatedNode frozen : peers) {
       // The stall falls between the two copies of a record: only the frozen node's has left.
-      simulation.network.setWeather(
-          (from, to, message, nanos) -> {
-            List<Long> ofRecord = to.equals(frozen.address) ? List.of(50_000_000L) : List.of();
-            return new VirtualNetwork.Passage(
-                FaultInjector.isOfStep(message, "StoreRecord") ? ofRecord : List.of(nanos), false);
-          });
+      simulation.network.setWeather((from, to, message, nanos) -> {
+        List<Long> ofRecord = to.equals(frozen.address) ? List.of(50_000_000L) : List.of();
+        return new VirtualNetwork.Passage(
+            FaultInjector.isOfStep(message, "StoreRecord") ? ofRecord : List.of(nanos), false);
+      });
       List<InlineClient> first = stagger(executor, "INCR " + frozen + ":#");
       frozen.setPaused(true);
       executor.setPaused(true);
@@ -119,14 +117,10 @@ class PartialFailureTest extends GatewayFixture {
       pass(5_000);
       frozen.setPaused(false);
 
-      forEachKey(
-          i ->
-              assertEquals(
-                  List.of(":1", ":2"),
-                  Stream.of(first, second)
-                      .map(clients -> clients.get(i).reply())
-                      .sorted()
-                      .toList()));
+      forEachKey(i ->
+          assertEquals(
+              List.of(":1", ":2"),
+              Stream.of(first, second).map(clients -> clients.get(i).reply()).sorted().toList()));
       simulation.awaitConvergence();
       pass(1_000);
     }
@@ -222,13 +216,12 @@ class PartialFailureTest extends GatewayFixture {
     start(3, Consistency.TRANSACTIONAL);
     SimulatedNode gateway = startGateway();
     InlineClient client = at(gateway).expect("INCR k", ":1");
-    simulation.network.setWeather(
-        (from, to, message, nanos) ->
-            new VirtualNetwork.Passage(
-                FaultInjector.isOfStep(message, hasCommitted ? "Verdict|AppliedAll" : "StoreRecord")
-                    ? List.of()
-                    : List.of(nanos),
-                false));
+    simulation.network.setWeather((from, to, message, nanos) ->
+        new VirtualNetwork.Passage(
+            FaultInjector.isOfStep(message, hasCommitted ? "Verdict|AppliedAll" : "StoreRecord")
+                ? List.of()
+                : List.of(nanos),
+            false));
     client.send("INCR k");
     pass(20);
     gateway.setPaused(true);
@@ -267,11 +260,10 @@ class PartialFailureTest extends GatewayFixture {
   private List<InlineClient> stagger(SimulatedNode node, String command) {
     long stepNanos = simulation.isLinearizable() ? 500_000 : 100_000;
     List<InlineClient> clients = new ArrayList<>();
-    forEachKey(
-        i ->
-            simulation.time.after(
-                i * stepNanos,
-                () -> clients.add(at(node).send(command.replace("#", Integer.toString(i))))));
+    forEachKey(i ->
+        simulation.time.after(
+            i * stepNanos,
+            () -> clients.add(at(node).send(command.replace("#", Integer.toString(i))))));
     assertTrue(simulation.time.runUntil(() -> clients.size() == KEYS, 100));
     return clients;
   }

@@ -38,13 +38,12 @@ class PowerLossRemovalsTest extends RemovalFixture {
 
   private void start(int members) {
     start(members, Consistency.TRANSACTIONAL, 4 << 20);
-    simulation.observe(
-        (from, to, message, arrives) -> {
-          if (message instanceof StoreRecord record) {
-            witnesses.clear();
-            record.attempt().witnesses().forEach(witness -> witnesses.add(witness.value()));
-          }
-        });
+    simulation.observe((from, to, message, arrives) -> {
+      if (message instanceof StoreRecord record) {
+        witnesses.clear();
+        record.attempt().witnesses().forEach(witness -> witnesses.add(witness.value()));
+      }
+    });
   }
 
   @Test
@@ -100,13 +99,12 @@ class PowerLossRemovalsTest extends RemovalFixture {
     }
     syncAll();
     SimulatedNode owner = ownersOf("{q}a").get(2);
-    simulation.network.setWeather(
-        (from, to, message, drawnNanos) ->
-            new VirtualNetwork.Passage(
-                to.equals(owner.address) && isEarlierStep(message)
-                    ? List.of()
-                    : List.of(CostMeter.DELAY_NANOS),
-                false));
+    simulation.network.setWeather((from, to, message, drawnNanos) ->
+        new VirtualNetwork.Passage(
+            to.equals(owner.address) && isEarlierStep(message)
+                ? List.of()
+                : List.of(CostMeter.DELAY_NANOS),
+            false));
 
     assertEquals(List.of("OK"), ask("RENAME", "{q}a", "{q}b"));
     pass(5);
@@ -135,10 +133,9 @@ class PowerLossRemovalsTest extends RemovalFixture {
   /** Returns the owner that is no witness, which alone has merged a slice. */
   private SimulatedNode deliverFirstSlice(Call change) {
     syncAll();
-    simulation.network.setWeather(
-        (from, to, message, drawnNanos) ->
-            new VirtualNetwork.Passage(
-                isWithheld(to, message) ? List.of() : List.of(CostMeter.DELAY_NANOS), false));
+    simulation.network.setWeather((from, to, message, drawnNanos) ->
+        new VirtualNetwork.Passage(
+            isWithheld(to, message) ? List.of() : List.of(CostMeter.DELAY_NANOS), false));
     new Connection(simulation, gateway).send(change, () -> {});
     assertTrue(simulation.time.runUntil(() -> isSecondSliceSent, 10_000));
     Restarts.killAll(simulation);
@@ -210,12 +207,11 @@ class PowerLossRemovalsTest extends RemovalFixture {
     pass(400);
     simulation.nodes.forEach(node -> node.disk().sync());
     List<Message> redelivered = new ArrayList<>();
-    simulation.observe(
-        (from, to, message, arrives) -> {
-          if (message instanceof Apply || message instanceof ApplyAll) {
-            redelivered.add(message);
-          }
-        });
+    simulation.observe((from, to, message, arrives) -> {
+      if (message instanceof Apply || message instanceof ApplyAll) {
+        redelivered.add(message);
+      }
+    });
     losePower(node -> 0);
 
     assertEquals(List.of(), redelivered);
@@ -273,12 +269,11 @@ class PowerLossRemovalsTest extends RemovalFixture {
       ownersOf(destination).forEach(to -> simulation.network.mute(witness.address, to.address));
     }
     List<Message> delivered = new ArrayList<>();
-    simulation.observe(
-        (from, to, message, arrives) -> {
-          if (message instanceof Apply || message instanceof ApplyAll) {
-            delivered.add(message);
-          }
-        });
+    simulation.observe((from, to, message, arrives) -> {
+      if (message instanceof Apply || message instanceof ApplyAll) {
+        delivered.add(message);
+      }
+    });
     assertTrue(simulation.time.runUntil(() -> !delivered.isEmpty(), 10_000));
     pass(5);
     simulation.network.heal();

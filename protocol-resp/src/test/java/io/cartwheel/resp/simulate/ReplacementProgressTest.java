@@ -39,11 +39,9 @@ class ReplacementProgressTest extends GatewayFixture {
     pass(1_000);
     member(2).kill();
     pass(5_000);
-    simulation.network.setWeather(
-        (from, to, message, drawnNanos) ->
-            new VirtualNetwork.Passage(
-                arePagesLost && message instanceof FetchPage ? List.of() : List.of(drawnNanos),
-                false));
+    simulation.network.setWeather((from, to, message, drawnNanos) ->
+        new VirtualNetwork.Passage(
+            arePagesLost && message instanceof FetchPage ? List.of() : List.of(drawnNanos), false));
   }
 
   private void replaceMember() {

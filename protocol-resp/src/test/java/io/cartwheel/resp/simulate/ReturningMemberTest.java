@@ -151,15 +151,13 @@ class ReturningMemberTest extends GatewayFixture {
 
   private String coordinatorOfIncrement(String key) {
     Set<String> asked = new TreeSet<>();
-    simulation.network.setWeather(
-        (from, to, message, nanos) -> {
-          if (from.equals(gateway.address)
-              && (FaultInjector.isOfStep(message, "Open")
-                  || FaultInjector.isOfStep(message, "Lock"))) {
-            asked.add(to);
-          }
-          return new VirtualNetwork.Passage(List.of(nanos), false);
-        });
+    simulation.network.setWeather((from, to, message, nanos) -> {
+      if (from.equals(gateway.address)
+          && (FaultInjector.isOfStep(message, "Open") || FaultInjector.isOfStep(message, "Lock"))) {
+        asked.add(to);
+      }
+      return new VirtualNetwork.Passage(List.of(nanos), false);
+    });
     at(gateway).expect("INCR " + key, ":");
     return String.join(" ", asked);
   }

@@ -31,7 +31,8 @@ class ScriptBatchTest {
         for word in line:gmatch('%S+') do words[#words + 1] = word end
         replies[i] = redis.call(unpack(words)) or {}
       end
-      return replies""";
+      return replies\
+      """;
 
   /** The sign @ stands for a prefix of the keys, # for a digit, and % for a rising number. */
   private static final List<String> TEMPLATES =
@@ -46,7 +47,8 @@ class ScriptBatchTest {
           ZADD @z ## ### ## ### ## ###;ZINCRBY @z # ##;ZPOPMIN @z;ZRANGE @z 0 #;ZRANGESTORE @y @z 0 #
           ZPOPMAX @y 5;SADD @t # #;SREM @t # # #;SMOVE @t @u #;SDIFFSTORE @u @u @t;SCARD @u
           XADD @x MAXLEN 1# % f #;XADD @x % f #;XLEN @x;XREVRANGE @x + - COUNT 2
-          XREADGROUP GROUP g c COUNT # NOACK STREAMS @x >"""
+          XREADGROUP GROUP g c COUNT # NOACK STREAMS @x >\
+          """
               .split("[;\n]", -1));
 
   private Simulation simulation;

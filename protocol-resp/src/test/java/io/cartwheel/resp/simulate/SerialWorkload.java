@@ -157,12 +157,11 @@ final class SerialWorkload implements Workload {
     DependencyGraph<Operation> graph = new DependencyGraph<>();
     Map<String, List<Operation>> lists = new LinkedHashMap<>();
     finalLists.forEach((name, list) -> lists.put(name, only(judged, list)));
-    lists.forEach(
-        (name, list) -> {
-          for (int i = 1; i < list.size(); i++) {
-            graph.add(list.get(i - 1), "is in " + name + " before", list.get(i));
-          }
-        });
+    lists.forEach((name, list) -> {
+      for (int i = 1; i < list.size(); i++) {
+        graph.add(list.get(i - 1), "is in " + name + " before", list.get(i));
+      }
+    });
 
     for (Operation operation : judged) {
       for (int i = 0; operation.call.isAcknowledged() && i < operation.reads.size(); i++) {

@@ -207,14 +207,13 @@ final class SessionWorkload implements Workload {
       return (type == Type.HASH || type == Type.SORTED_SET)
           && read.site != write.site
           && Stream.of(write, read)
-              .anyMatch(
-                  sent ->
-                      sent.site.excusesAt(
-                          Consistency.EVENTUAL,
-                          List.of(sent.call),
-                          write.call.beganNanos,
-                          read.call.endedNanos,
-                          Excuse.PARTIAL_ARRIVAL));
+              .anyMatch(sent ->
+                  sent.site.excusesAt(
+                      Consistency.EVENTUAL,
+                      List.of(sent.call),
+                      write.call.beganNanos,
+                      read.call.endedNanos,
+                      Excuse.PARTIAL_ARRIVAL));
     }
 
     private boolean mayBeStale(Sent read) {

@@ -138,14 +138,13 @@ class SharedBatchTest extends GatewayFixture {
     startExecutor(true);
     SimulatedNode other = startOther();
     List<Message> wounds = new ArrayList<>();
-    simulation.network.setWeather(
-        (from, to, message, drawnNanos) -> {
-          List<? extends Message> all =
-              message instanceof Message.Batch batch ? batch.messages() : List.of(message);
-          all.stream().filter(Wound.class::isInstance).forEach(wounds::add);
-          long millis = from.equals(executor.address) ? 5 : 1;
-          return new VirtualNetwork.Passage(List.of(millis * CostMeter.DELAY_NANOS), false);
-        });
+    simulation.network.setWeather((from, to, message, drawnNanos) -> {
+      List<? extends Message> all =
+          message instanceof Message.Batch batch ? batch.messages() : List.of(message);
+      all.stream().filter(Wound.class::isInstance).forEach(wounds::add);
+      long millis = from.equals(executor.address) ? 5 : 1;
+      return new VirtualNetwork.Passage(List.of(millis * CostMeter.DELAY_NANOS), false);
+    });
     at(executor).send("INCR held");
     InlineClient bystander = at(executor).send("INCR k");
     pass(1);

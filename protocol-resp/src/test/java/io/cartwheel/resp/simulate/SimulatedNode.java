@@ -385,12 +385,11 @@ final class SimulatedNode implements LastingFault.Host {
     // Disk work that a killed process has asked for is not done.
     Executor io =
         task ->
-            threads.execute(
-                () -> {
-                  if (process != null && process.control == control) {
-                    task.run();
-                  }
-                });
+            threads.execute(() -> {
+              if (process != null && process.control == control) {
+                task.run();
+              }
+            });
     scriptThreads = new SimulatedThreads(time, meter, hasSlowScripts);
     Commands.Catalogue commands = Commands.forNode(scriptThreads);
     metrics

@@ -12,7 +12,6 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
-import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
@@ -40,12 +39,11 @@ class SimulatedSocket extends EmbeddedChannel {
 
   /** The client writes these bytes. */
   void sendToServer(byte[] bytes) {
-    atServer(
-        () -> {
-          if (isOpen()) {
-            writeInbound(Unpooled.wrappedBuffer(bytes));
-          }
-        });
+    atServer(() -> {
+      if (isOpen()) {
+        writeInbound(Unpooled.wrappedBuffer(bytes));
+      }
+    });
   }
 
   final void atServer(Runnable task) {

@@ -311,9 +311,8 @@ final class Simulation {
   /** Adds an observer of the messages between nodes. */
   void observe(VirtualNetwork.Observer observer) {
     observers.add(observer);
-    network.observe(
-        (from, to, message, arrives) ->
-            observers.forEach(each -> each.onSent(from, to, message, arrives)));
+    network.observe((from, to, message, arrives) ->
+        observers.forEach(each -> each.onSent(from, to, message, arrives)));
   }
 
   /** Over long links, workers with short timeouts always have requests under way, so they rest. */

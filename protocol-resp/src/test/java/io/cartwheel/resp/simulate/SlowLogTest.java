@@ -56,11 +56,10 @@ class SlowLogTest {
 
   private List<String> logged() {
     return metrics.slowLog.latest(100).stream()
-        .map(
-            entry ->
-                entry.words().stream()
-                    .map(word -> new String(word, ISO_8859_1))
-                    .collect(Collectors.joining(" ")))
+        .map(entry ->
+            entry.words().stream()
+                .map(word -> new String(word, ISO_8859_1))
+                .collect(Collectors.joining(" ")))
         .toList();
   }
 

@@ -27,7 +27,8 @@ final class SlowScriptWorkload implements Workload {
       local number = (redis.call('GET', KEYS[1]) or 0) + 1
       for _ = 1, tonumber(ARGV[1]) do redis.call('EXISTS', KEYS[1]) end
       redis.call('SET', KEYS[1], number)
-      return number""";
+      return number\
+      """;
 
   private record Counter(String key, List<Call> draws) {}
 

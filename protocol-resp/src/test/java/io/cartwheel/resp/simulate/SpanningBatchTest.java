@@ -191,11 +191,10 @@ class SpanningBatchTest extends GatewayFixture {
   }
 
   private void setDelays(long millis, long millisFromFirstMember) {
-    simulation.network.setWeather(
-        (from, to, message, drawnNanos) -> {
-          long delay = from.equals(member(0).address) ? millisFromFirstMember : millis;
-          return new VirtualNetwork.Passage(List.of(delay * CostMeter.DELAY_NANOS), false);
-        });
+    simulation.network.setWeather((from, to, message, drawnNanos) -> {
+      long delay = from.equals(member(0).address) ? millisFromFirstMember : millis;
+      return new VirtualNetwork.Passage(List.of(delay * CostMeter.DELAY_NANOS), false);
+    });
   }
 
   private void startBusy() {

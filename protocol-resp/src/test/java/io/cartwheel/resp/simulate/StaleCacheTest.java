@@ -41,13 +41,12 @@ class StaleCacheTest {
   @BeforeEach
   void start(@TempDir Path directory) {
     simulation = Simulation.start(new Setup(1, 5, 1, Set.of(), true), directory);
-    simulation.network.setWeather(
-        (from, to, message, delayNanos) -> {
-          boolean isLate = replicationDelayMillis > 0 && isReplication(message);
-          long lateMillis = replicationDelayMillis + 20L * Math.floorMod(to.hashCode(), 5);
-          return new VirtualNetwork.Passage(
-              List.of(isLate ? lateMillis * 1_000_000 : delayNanos), isLate);
-        });
+    simulation.network.setWeather((from, to, message, delayNanos) -> {
+      boolean isLate = replicationDelayMillis > 0 && isReplication(message);
+      long lateMillis = replicationDelayMillis + 20L * Math.floorMod(to.hashCode(), 5);
+      return new VirtualNetwork.Passage(
+          List.of(isLate ? lateMillis * 1_000_000 : delayNanos), isLate);
+    });
     simulation.time.advanceMillis(5_000);
     client = connect(0);
     client.onInvalidation =
@@ -97,12 +96,11 @@ class StaleCacheTest {
   private void assertNoneIsStale(String read) {
     List<String> stale = new ArrayList<>();
     Map.copyOf(cache)
-        .forEach(
-            (key, cached) -> {
-              if (!cached.equals(ask(connect(0), read, key).texts())) {
-                stale.add(key);
-              }
-            });
+        .forEach((key, cached) -> {
+          if (!cached.equals(ask(connect(0), read, key).texts())) {
+            stale.add(key);
+          }
+        });
     assertEquals(List.of(), stale);
   }
 

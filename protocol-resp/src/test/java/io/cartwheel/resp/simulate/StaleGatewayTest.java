@@ -55,11 +55,10 @@ class StaleGatewayTest extends GatewayFixture {
     member(3).start();
     pass(1_000);
     SimulatedNode gateway = startGateway();
-    simulation.network.setWeather(
-        (from, to, message, nanos) -> {
-          boolean isLost = to.equals(gateway.address) && message instanceof Control.TellRing;
-          return new VirtualNetwork.Passage(isLost ? List.of() : List.of(nanos), false);
-        });
+    simulation.network.setWeather((from, to, message, nanos) -> {
+      boolean isLost = to.equals(gateway.address) && message instanceof Control.TellRing;
+      return new VirtualNetwork.Passage(isLost ? List.of() : List.of(nanos), false);
+    });
     at(member(0)).expect("RING JOIN n3", "+OK").expect("RING COMMIT", "+OK");
     pass(3_000);
     assertEquals(Set.of("+OK"), repliesOf(sendForEachKey(member(0), "MSET a# v b# v")));
@@ -123,21 +122,20 @@ class StaleGatewayTest extends GatewayFixture {
     InlineClient client = at(member(0));
     List<String> deleted = new ArrayList<>();
     long suspendedMillis =
-        millisOf(
-            () -> {
-              pass(1_500);
-              gateways.stream()
-                  .map(gateway -> "a" + gateway + " b" + gateway)
-                  .filter(keys -> client.send("DEL " + keys).reply().equals(":2"))
-                  .forEach(deleted::add);
-              simulation.network.vanish(member(3).address);
-              member(3).kill();
-              pass(2_000);
-              client.expect("RING REMOVE n3", "+OK").expect("RING COMMIT", "+OK");
-              simulation.await(
-                  "purge",
-                  () -> IntStream.range(0, 3).noneMatch(i -> member(i).stores(NodeStore.ROWS)));
-            });
+        millisOf(() -> {
+          pass(1_500);
+          gateways.stream()
+              .map(gateway -> "a" + gateway + " b" + gateway)
+              .filter(keys -> client.send("DEL " + keys).reply().equals(":2"))
+              .forEach(deleted::add);
+          simulation.network.vanish(member(3).address);
+          member(3).kill();
+          pass(2_000);
+          client.expect("RING REMOVE n3", "+OK").expect("RING COMMIT", "+OK");
+          simulation.await(
+              "purge",
+              () -> IntStream.range(0, 3).noneMatch(i -> member(i).stores(NodeStore.ROWS)));
+        });
 
     simulation.network.heal();
     for (SimulatedNode gateway : gateways) {

@@ -174,11 +174,10 @@ class StopCheckTest extends GatewayFixture {
   }
 
   private void loseQuestionsTo(SimulatedNode node) {
-    simulation.network.setWeather(
-        (from, to, message, nanos) -> {
-          boolean isLost = to.equals(node.address) && message instanceof AdminMessages.Inspect;
-          return new VirtualNetwork.Passage(isLost ? List.of() : List.of(nanos), false);
-        });
+    simulation.network.setWeather((from, to, message, nanos) -> {
+      boolean isLost = to.equals(node.address) && message instanceof AdminMessages.Inspect;
+      return new VirtualNetwork.Passage(isLost ? List.of() : List.of(nanos), false);
+    });
   }
 
   @Test
@@ -189,12 +188,11 @@ class StopCheckTest extends GatewayFixture {
     pass(1_000);
     assertEquals("-UNSAFE the ring has not formed", verdictAt(member(0)));
     // The first member's own comparisons fail, while it answers those of the others.
-    simulation.network.setWeather(
-        (from, to, message, nanos) -> {
-          boolean isLost =
-              from.equals(member(0).address) && FaultInjector.isOfStep(message, "CompareRoots");
-          return new VirtualNetwork.Passage(isLost ? List.of() : List.of(nanos), false);
-        });
+    simulation.network.setWeather((from, to, message, nanos) -> {
+      boolean isLost =
+          from.equals(member(0).address) && FaultInjector.isOfStep(message, "CompareRoots");
+      return new VirtualNetwork.Passage(isLost ? List.of() : List.of(nanos), false);
+    });
 
     member(2).start();
     for (int i = 0; i < 100; i++) {

@@ -40,14 +40,12 @@ class TrackingTest {
 
   private void start(long seed, int nodes) {
     simulation = Simulation.start(new Setup(seed, nodes, 2, Set.of(), true), directory);
-    simulation.network.setWeather(
-        (from, to, message, delayNanos) -> {
-          boolean isTrack = message instanceof EventMessages.Track;
-          trackRequests += isTrack ? 1 : 0;
-          boolean isLate = isTrack && isTrackingSlow;
-          return new VirtualNetwork.Passage(
-              List.of(isLate ? SLOW_TRACKING_NANOS : delayNanos), isLate);
-        });
+    simulation.network.setWeather((from, to, message, delayNanos) -> {
+      boolean isTrack = message instanceof EventMessages.Track;
+      trackRequests += isTrack ? 1 : 0;
+      boolean isLate = isTrack && isTrackingSlow;
+      return new VirtualNetwork.Passage(List.of(isLate ? SLOW_TRACKING_NANOS : delayNanos), isLate);
+    });
     simulation.time.advanceMillis(5_000);
   }
 

@@ -103,9 +103,8 @@ final class TrackingWorkload implements Workload {
 
   private void checkCaches() {
     caches.keySet().removeIf(connection -> !connection.isOpen());
-    caches.forEach(
-        (connection, cache) ->
-            List.copyOf(cache.values()).forEach(read -> check(connection.simulation, cache, read)));
+    caches.forEach((connection, cache) ->
+        List.copyOf(cache.values()).forEach(read -> check(connection.simulation, cache, read)));
   }
 
   private static void check(Simulation site, Map<String, Call> cache, Call read) {

@@ -25,14 +25,16 @@ final class TransferWorkload implements Workload {
       for i, sign in ipairs({-1, 1}) do
         redis.call('SET', KEYS[i], (old[i]:match('[^:]+') + sign * ARGV[1]) .. ':' .. ARGV[2])
       end
-      return old""";
+      return old\
+      """;
 
   /** Reads the declared keys, or else the undeclared ones, one after the other. */
   private static final String AUDIT =
       """
       local all = {}
       for i, key in ipairs(#KEYS > 0 and KEYS or ARGV) do all[i] = redis.call('GET', key) or '0:0' end
-      return all""";
+      return all\
+      """;
 
   private final Simulation simulation;
   private final List<Bank> banks = new ArrayList<>();

@@ -288,9 +288,8 @@ class UnlockedReadsTest extends BulkReadFixture {
     List<String> keys = IntStream.range(0, 40).mapToObj(i -> "key" + i).toList();
     return keys.stream()
         .flatMap(first -> keys.stream().map(second -> List.of(first, second)))
-        .filter(
-            pair ->
-                Collections.disjoint(ownersOf(pair.get(0)).subList(0, 2), ownersOf(pair.get(1))))
+        .filter(pair ->
+            Collections.disjoint(ownersOf(pair.get(0)).subList(0, 2), ownersOf(pair.get(1))))
         .findFirst()
         .orElseThrow();
   }

@@ -100,9 +100,8 @@ final class VersionWorkload implements Workload {
       for (Operator.Period period : simulation.operator.periods) {
         check(
             operations.stream()
-                .filter(
-                    one ->
-                        one.key == meant && one.call.isAcknowledged() && period.contains(one.call))
+                .filter(one ->
+                    one.key == meant && one.call.isAcknowledged() && period.contains(one.call))
                 .toList(),
             period == simulation.operator.periods.get(0));
       }

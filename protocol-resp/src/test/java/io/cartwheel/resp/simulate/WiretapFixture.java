@@ -22,16 +22,15 @@ abstract class WiretapFixture extends GatewayFixture {
 
   InlineClient startTapped() {
     gateway = startSteadyWithGateway(3);
-    simulation.network.setWeather(
-        (from, to, message, nanos) -> {
-          if (message instanceof Control
-              || !(from.equals(gateway.address) || to.equals(gateway.address))) {
-            return new VirtualNetwork.Passage(List.of(CostMeter.DELAY_NANOS), false);
-          }
-          traffic.add(new Sent(simulation.network.sent(), message));
-          return new VirtualNetwork.Passage(
-              drops.test(message) ? List.of() : List.of(CostMeter.DELAY_NANOS), false);
-        });
+    simulation.network.setWeather((from, to, message, nanos) -> {
+      if (message instanceof Control
+          || !(from.equals(gateway.address) || to.equals(gateway.address))) {
+        return new VirtualNetwork.Passage(List.of(CostMeter.DELAY_NANOS), false);
+      }
+      traffic.add(new Sent(simulation.network.sent(), message));
+      return new VirtualNetwork.Passage(
+          drops.test(message) ? List.of() : List.of(CostMeter.DELAY_NANOS), false);
+    });
     return at(gateway);
   }
 

@@ -57,12 +57,11 @@ class ZoneLossTest {
 
   @Test
   void killedZone_causesNoErrorAndBlocksNoKey() {
-    loseEachZone(
-        node -> {
-          node.kill();
-          node.disk().losePower();
-          return node::start;
-        });
+    loseEachZone(node -> {
+      node.kill();
+      node.disk().losePower();
+      return node::start;
+    });
   }
 
   @Test
@@ -105,11 +104,10 @@ class ZoneLossTest {
   /** So that the zone fails while executors wait for its witnesses, whatever their timing. */
   private void loseLastRecordsTo(List<SimulatedNode> zone) {
     List<String> addresses = zone.stream().map(node -> node.address).toList();
-    simulation.network.setWeather(
-        (from, to, message, drawnNanos) -> {
-          boolean isLost = addresses.contains(to) && FaultInjector.isOfStep(message, "StoreRecord");
-          return new VirtualNetwork.Passage(isLost ? List.of() : List.of(drawnNanos), false);
-        });
+    simulation.network.setWeather((from, to, message, drawnNanos) -> {
+      boolean isLost = addresses.contains(to) && FaultInjector.isOfStep(message, "StoreRecord");
+      return new VirtualNetwork.Passage(isLost ? List.of() : List.of(drawnNanos), false);
+    });
     simulation.time.advanceMillis(20);
     simulation.network.setWeather(VirtualNetwork.Weather.FAIR);
   }

@@ -90,14 +90,13 @@ final class BdbIterator extends PagedWalk {
         bytes < PAGE_BYTES ? null : Arrays.copyOf(page.lastKey(), page.lastKey().length + 1);
     if (before != null) {
       BdbEntries.read(before, from, next == null ? to : next, Long.MAX_VALUE, true)
-          .forEach(
-              (key, noted) -> {
-                if (noted[0] == 0) {
-                  page.remove(key);
-                } else {
-                  page.put(key, Arrays.copyOfRange(noted, 1, noted.length));
-                }
-              });
+          .forEach((key, noted) -> {
+            if (noted[0] == 0) {
+              page.remove(key);
+            } else {
+              page.put(key, Arrays.copyOfRange(noted, 1, noted.length));
+            }
+          });
     }
     unread = next;
     return page;

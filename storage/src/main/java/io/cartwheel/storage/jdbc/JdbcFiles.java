@@ -66,11 +66,10 @@ final class JdbcFiles implements RowFiles {
     this.database = database;
     this.fence = fence;
     this.moments = new Moments(firstChange);
-    names.forEach(
-        (table, its) -> {
-          RowTable rows = new RowTable(its.rows(), database.dialect());
-          tables.put(table, new Tables(rows, new Notes(its.notes(), rows)));
-        });
+    names.forEach((table, its) -> {
+      RowTable rows = new RowTable(its.rows(), database.dialect());
+      tables.put(table, new Tables(rows, new Notes(its.notes(), rows)));
+    });
   }
 
   /** Starts a watch, which is closed with the tables. */
@@ -131,17 +130,16 @@ final class JdbcFiles implements RowFiles {
         walked.add(entry);
       }
     }
-    database.change(
-        connection -> {
-          if (watch != null) {
-            watch.record(connection, change);
-          }
-          fence.make(connection);
-          if (!walked.isEmpty()) {
-            its.notes.take(connection, change, walked, entry -> moments.latestAt(its.rows, entry));
-          }
-          its.rows.write(connection, some);
-        });
+    database.change(connection -> {
+      if (watch != null) {
+        watch.record(connection, change);
+      }
+      fence.make(connection);
+      if (!walked.isEmpty()) {
+        its.notes.take(connection, change, walked, entry -> moments.latestAt(its.rows, entry));
+      }
+      its.rows.write(connection, some);
+    });
     if (watch != null) {
       watch.onCommitted(change);
     }

@@ -160,11 +160,10 @@ final class RollbackWatch implements AutoCloseable {
 
   private void probe(Database database) {
     try {
-      database.read(
-          connection -> {
-            check(connection);
-            return true;
-          });
+      database.read(connection -> {
+        check(connection);
+        return true;
+      });
     } catch (StorageException | DatabaseFailure e) {
       // The store's own calls report an outage or a loss.
     }

@@ -197,16 +197,15 @@ final class RowTable {
     while (Arrays.compareUnsigned(from, IndexKey.END) < 0) {
       byte[] begin = from;
       byte[] last = database.read(connection -> partEnd(connection, table, begin));
-      database.change(
-          connection -> {
-            try (PreparedStatement delete =
-                connection.prepareStatement(
-                    "DELETE FROM " + table + " WHERE k >= ? AND k <= ? AND " + condition)) {
-              delete.setBytes(1, begin);
-              delete.setBytes(2, last);
-              delete.executeUpdate();
-            }
-          });
+      database.change(connection -> {
+        try (PreparedStatement delete =
+            connection.prepareStatement(
+                "DELETE FROM " + table + " WHERE k >= ? AND k <= ? AND " + condition)) {
+          delete.setBytes(1, begin);
+          delete.setBytes(2, last);
+          delete.executeUpdate();
+        }
+      });
       from = IndexKey.next(last);
     }
   }

@@ -214,7 +214,9 @@ final class Flusher implements AutoCloseable {
     // Between two rows an engine may compress or tidy for long, on a busy machine for seconds.
     Thread loading = loader;
     long busyNanos =
-        loading == null ? 0 : ManagementFactory.getThreadMXBean().getThreadCpuTime(loading.threadId());
+        loading == null
+            ? 0
+            : ManagementFactory.getThreadMXBean().getThreadCpuTime(loading.threadId());
     return leaving.handedOverBytes() + busyNanos / WORK_NANOS;
   }
 

@@ -109,10 +109,9 @@ public final class RocksDbProvider implements StorageEngineProvider {
   private static StorageEngine open(Path directory, List<Table> tables, RocksDbSettings settings) {
     DataDirectory owned =
         DataDirectory.open(directory, RocksDbEngine.NAME, RocksDbEngine.FORMAT_VERSION);
-    return owned.hold(
-        () -> {
-          NativeLibrary.load(owned.path());
-          return new RocksDbEngine(owned, OpenDatabase.open(owned, tables, settings), settings);
-        });
+    return owned.hold(() -> {
+      NativeLibrary.load(owned.path());
+      return new RocksDbEngine(owned, OpenDatabase.open(owned, tables, settings), settings);
+    });
   }
 }

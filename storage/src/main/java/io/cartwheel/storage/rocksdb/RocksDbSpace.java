@@ -59,25 +59,23 @@ final class RocksDbSpace {
   }
 
   DiskUsage usage() {
-    return call(
-        () -> {
-          DiskUsage usage = DiskUsage.NONE;
-          for (ColumnFamilyHandle family : database.handles()) {
-            usage = usage.plus(LiveDataEstimate.of(db, family));
-          }
-          return usage;
-        });
+    return call(() -> {
+      DiskUsage usage = DiskUsage.NONE;
+      for (ColumnFamilyHandle family : database.handles()) {
+        usage = usage.plus(LiveDataEstimate.of(db, family));
+      }
+      return usage;
+    });
   }
 
   /** What a running compaction has written already is not needed a second time. */
   long compactionRoomBytes() {
-    return call(
-        () -> {
-          long tableBytes = database.sum("rocksdb.live-sst-files-size");
-          boolean isCompacting = db.getLongProperty("rocksdb.num-running-compactions") > 0;
-          long writtenBytes = isCompacting ? Math.max(0, tableFileBytes() - tableBytes) : 0;
-          return Math.max(0, Math.min(tableBytes, maxRoomBytes) - writtenBytes);
-        });
+    return call(() -> {
+      long tableBytes = database.sum("rocksdb.live-sst-files-size");
+      boolean isCompacting = db.getLongProperty("rocksdb.num-running-compactions") > 0;
+      long writtenBytes = isCompacting ? Math.max(0, tableFileBytes() - tableBytes) : 0;
+      return Math.max(0, Math.min(tableBytes, maxRoomBytes) - writtenBytes);
+    });
   }
 
   private long tableFileBytes() {
@@ -87,24 +85,22 @@ final class RocksDbSpace {
 
   /** Writes all memtables out, which lets RocksDB delete its write-ahead log. */
   void flush() {
-    call(
-        () -> {
-          try (FlushOptions options = new FlushOptions().setWaitForFlush(true)) {
-            for (ColumnFamilyHandle family : database.handles()) {
-              db.flush(options, family);
-            }
-          }
-          return true;
-        });
+    call(() -> {
+      try (FlushOptions options = new FlushOptions().setWaitForFlush(true)) {
+        for (ColumnFamilyHandle family : database.handles()) {
+          db.flush(options, family);
+        }
+      }
+      return true;
+    });
   }
 
   Compaction compaction() {
-    return call(
-        () -> {
-          List<Compaction> steps = new ArrayList<>();
-          database.handles().forEach(family -> addSteps(family, steps));
-          return Compaction.inOrder(steps);
-        });
+    return call(() -> {
+      List<Compaction> steps = new ArrayList<>();
+      database.handles().forEach(family -> addSteps(family, steps));
+      return Compaction.inOrder(steps);
+    });
   }
 
   /** Cuts the key space at file boundaries of the last level, which holds most of the data. */
@@ -137,18 +133,17 @@ final class RocksDbSpace {
       byte @Nullable [] last,
       boolean rewritesAll) {
     return () ->
-        call(
-            () -> {
-              try (CompactRangeOptions options = new CompactRangeOptions()) {
-                options.setExclusiveManualCompaction(false);
-                options.setBottommostLevelCompaction(
-                    rewritesAll
-                        ? BottommostLevelCompaction.kForceOptimized
-                        : BottommostLevelCompaction.kIfHaveCompactionFilter);
-                db.compactRange(family, first, last, options);
-              }
-              return false;
-            });
+        call(() -> {
+          try (CompactRangeOptions options = new CompactRangeOptions()) {
+            options.setExclusiveManualCompaction(false);
+            options.setBottommostLevelCompaction(
+                rewritesAll
+                    ? BottommostLevelCompaction.kForceOptimized
+                    : BottommostLevelCompaction.kIfHaveCompactionFilter);
+            db.compactRange(family, first, last, options);
+          }
+          return false;
+        });
   }
 
   private interface NativeCall<T> {

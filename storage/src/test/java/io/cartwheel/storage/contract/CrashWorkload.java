@@ -48,14 +48,13 @@ record CrashWorkload(long seed) {
   void write(StorageEngine engine, int batch, Durability durability) {
     try (WriteBatch writes = engine.newBatch()) {
       changesOf(batch)
-          .forEach(
-              (key, value) -> {
-                if (value.isEmpty()) {
-                  writes.delete(EngineProcess.ROWS, key.getBytes(UTF_8));
-                } else {
-                  writes.put(EngineProcess.ROWS, key.getBytes(UTF_8), value.getBytes(UTF_8));
-                }
-              });
+          .forEach((key, value) -> {
+            if (value.isEmpty()) {
+              writes.delete(EngineProcess.ROWS, key.getBytes(UTF_8));
+            } else {
+              writes.put(EngineProcess.ROWS, key.getBytes(UTF_8), value.getBytes(UTF_8));
+            }
+          });
       writes.put(EngineProcess.META, LAST.getBytes(UTF_8), Integer.toString(batch).getBytes(UTF_8));
       engine.write(writes, durability);
     }

@@ -181,28 +181,24 @@ public abstract class LifecycleContract extends TableContract {
     AtomicReference<Throwable> failure = new AtomicReference<>();
     CountDownLatch running = new CountDownLatch(1_000);
     Thread writer =
-        new Thread(
-            () -> {
-              for (long i = 0; !done.get(); i++) {
-                try (WriteBatch batch = engine.newBatch()) {
-                  for (int entry = 0; entry < 2; entry++) {
-                    batch.put(
-                        EngineProcess.table(entry),
-                        EngineProcess.key(i, 0),
-                        EngineProcess.value(i, 0));
-                  }
-                  engine.write(batch, Durability.BUFFERED);
-                }
-                running.countDown();
+        new Thread(() -> {
+          for (long i = 0; !done.get(); i++) {
+            try (WriteBatch batch = engine.newBatch()) {
+              for (int entry = 0; entry < 2; entry++) {
+                batch.put(
+                    EngineProcess.table(entry), EngineProcess.key(i, 0), EngineProcess.value(i, 0));
               }
-            });
-    writer.setUncaughtExceptionHandler(
-        (which, thrown) -> {
-          failure.set(thrown);
-          while (running.getCount() > 0) {
+              engine.write(batch, Durability.BUFFERED);
+            }
             running.countDown();
           }
         });
+    writer.setUncaughtExceptionHandler((which, thrown) -> {
+      failure.set(thrown);
+      while (running.getCount() > 0) {
+        running.countDown();
+      }
+    });
     writer.start();
     running.await();
     for (int round = 0; round < 3; round++) {
@@ -257,17 +253,15 @@ public abstract class LifecycleContract extends TableContract {
   private static Thread untilClosed(
       CountDownLatch running, AtomicReference<Throwable> failure, Runnable call) {
     Thread thread =
-        new Thread(
-            () -> {
+        new Thread(() -> {
+          call.run();
+          running.countDown();
+          assertClosed(() -> {
+            while (true) {
               call.run();
-              running.countDown();
-              assertClosed(
-                  () -> {
-                    while (true) {
-                      call.run();
-                    }
-                  });
-            });
+            }
+          });
+        });
     thread.setUncaughtExceptionHandler((which, thrown) -> failure.set(thrown));
     thread.start();
     return thread;

@@ -100,18 +100,17 @@ final class PageCache {
     @Override
     public void writeImage(Path path, Survival survival) throws IOException {
       byte[] bytes = new byte[length.survivor(survival)];
-      pages.forEach(
-          (number, page) -> {
-            int offset = number * PAGE_BYTES;
-            if (offset < bytes.length) {
-              System.arraycopy(
-                  page.survivor(survival),
-                  0,
-                  bytes,
-                  offset,
-                  Math.min(PAGE_BYTES, bytes.length - offset));
-            }
-          });
+      pages.forEach((number, page) -> {
+        int offset = number * PAGE_BYTES;
+        if (offset < bytes.length) {
+          System.arraycopy(
+              page.survivor(survival),
+              0,
+              bytes,
+              offset,
+              Math.min(PAGE_BYTES, bytes.length - offset));
+        }
+      });
       Files.write(path, bytes);
     }
   }

@@ -89,12 +89,11 @@ public abstract class PowerLossContract extends LifecycleContract {
     int[] syncs = IntStream.range(0, calls.size()).filter(i -> calls.get(i).isSync()).toArray();
     int[] large =
         IntStream.range(1, syncs.length)
-            .filter(
-                n ->
-                    calls.subList(syncs[n - 1], syncs[n]).stream()
-                            .mapToInt(SystemCall::writtenBytes)
-                            .sum()
-                        > LARGE_SYNC_BYTES)
+            .filter(n ->
+                calls.subList(syncs[n - 1], syncs[n]).stream()
+                        .mapToInt(SystemCall::writtenBytes)
+                        .sum()
+                    > LARGE_SYNC_BYTES)
             .map(n -> syncs[n])
             .toArray();
     long early =

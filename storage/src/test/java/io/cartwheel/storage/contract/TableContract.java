@@ -240,14 +240,13 @@ public abstract class TableContract extends EngineUnderTest {
     AtomicBoolean done = new AtomicBoolean();
     AtomicReference<Throwable> failure = new AtomicReference<>();
     Thread reader =
-        new Thread(
-            () -> {
-              while (!done.get()) {
-                List<String> seen = range(engine, ROWS, null, null);
-                long values = seen.stream().map(entry -> entry.substring(1)).distinct().count();
-                assertTrue(seen.isEmpty() || (seen.size() == 8 && values == 1), seen::toString);
-              }
-            });
+        new Thread(() -> {
+          while (!done.get()) {
+            List<String> seen = range(engine, ROWS, null, null);
+            long values = seen.stream().map(entry -> entry.substring(1)).distinct().count();
+            assertTrue(seen.isEmpty() || (seen.size() == 8 && values == 1), seen::toString);
+          }
+        });
     reader.setUncaughtExceptionHandler((thread, thrown) -> failure.set(thrown));
     reader.start();
     for (int i = 0; i < 3_000; i++) {
@@ -368,12 +367,11 @@ public abstract class TableContract extends EngineUnderTest {
   private static void assertSame(
       Map<byte[], byte[]> expected, StorageIterator iterator, String message) {
     try (iterator) {
-      expected.forEach(
-          (key, value) -> {
-            assertTrue(iterator.next(), message);
-            assertArrayEquals(key, iterator.key(), message);
-            assertArrayEquals(value, iterator.value(), message);
-          });
+      expected.forEach((key, value) -> {
+        assertTrue(iterator.next(), message);
+        assertArrayEquals(key, iterator.key(), message);
+        assertArrayEquals(value, iterator.value(), message);
+      });
       assertFalse(iterator.next(), message);
     }
   }

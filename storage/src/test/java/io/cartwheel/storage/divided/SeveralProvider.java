@@ -40,11 +40,10 @@ public final class SeveralProvider implements StorageEngineProvider {
   static Division division(Map<String, String> ofFirst, List<String> engines) {
     List<Source> sources =
         engines.stream()
-            .map(
-                name ->
-                    new Source(
-                        StorageEngines.provider(null, name),
-                        name.equals(engines.get(0)) ? ofFirst : Map.of()))
+            .map(name ->
+                new Source(
+                    StorageEngines.provider(null, name),
+                    name.equals(engines.get(0)) ? ofFirst : Map.of()))
             .toList();
     return new Division(
         ROWS,

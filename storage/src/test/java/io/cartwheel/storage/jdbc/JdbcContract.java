@@ -117,16 +117,15 @@ abstract class JdbcContract extends StorageEngineContract {
           changes.put(bytes("%05d".formatted(random.nextInt(6_000))), value);
         }
         List<Operation> operations = new ArrayList<>();
-        changes.forEach(
-            (key, value) -> {
-              boolean deletes = value.length % 4 == 0;
-              operations.add(new Operation(ROWS, key, deletes ? null : value));
-              if (deletes) {
-                model.remove(key);
-              } else {
-                model.put(key, value);
-              }
-            });
+        changes.forEach((key, value) -> {
+          boolean deletes = value.length % 4 == 0;
+          operations.add(new Operation(ROWS, key, deletes ? null : value));
+          if (deletes) {
+            model.remove(key);
+          } else {
+            model.put(key, value);
+          }
+        });
         engine.load(ROWS, operations);
         moments.put(engine.iterate(ROWS, null, null), new TreeMap<>(model));
         // Each goes on for a while between the changes, and some end.

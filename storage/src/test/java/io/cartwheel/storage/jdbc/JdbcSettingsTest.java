@@ -22,9 +22,8 @@ class JdbcSettingsTest {
             "jdbc:mysql://db:3307/rows?sslMode=trust", Dialect.MARIADB,
             "jdbc:postgresql://db/rows", Dialect.POSTGRESQL,
             "jdbc:sqlite:", Dialect.SQLITE)
-        .forEach(
-            (url, dialect) ->
-                assertEquals(dialect, Dialect.of(JdbcSettings.of(Map.of("url", url)).url())));
+        .forEach((url, dialect) ->
+            assertEquals(dialect, Dialect.of(JdbcSettings.of(Map.of("url", url)).url())));
   }
 
   @Test

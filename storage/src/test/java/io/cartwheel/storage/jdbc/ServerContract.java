@@ -117,12 +117,11 @@ abstract class ServerContract extends JdbcContract {
     int last = round;
     assertEquals(50, range(again, ROWS, null, null).size());
     range(again, ROWS, null, null)
-        .forEach(
-            row -> {
-              int written = Integer.parseInt(row.substring(row.indexOf('=') + 1).trim());
-              int key = Integer.parseInt(row.substring(0, row.indexOf('=')));
-              assertEquals(key < 20 ? last : last - 1, written, row);
-            });
+        .forEach(row -> {
+          int written = Integer.parseInt(row.substring(row.indexOf('=') + 1).trim());
+          int key = Integer.parseInt(row.substring(0, row.indexOf('=')));
+          assertEquals(key < 20 ? last : last - 1, written, row);
+        });
   }
 
   @Test

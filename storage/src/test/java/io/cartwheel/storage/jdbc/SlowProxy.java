@@ -15,18 +15,17 @@ final class SlowProxy implements AutoCloseable {
   private final ExecutorService threads = Executors.newCachedThreadPool();
 
   SlowProxy(int targetPort, long delayMillis) throws IOException {
-    threads.execute(
-        () -> {
-          try {
-            while (true) {
-              Socket client = listener.accept();
-              CompletableFuture.delayedExecutor(delayMillis, TimeUnit.MILLISECONDS, threads)
-                  .execute(() -> forward(client, targetPort));
-            }
-          } catch (IOException closed) {
-            // The test is over.
-          }
-        });
+    threads.execute(() -> {
+      try {
+        while (true) {
+          Socket client = listener.accept();
+          CompletableFuture.delayedExecutor(delayMillis, TimeUnit.MILLISECONDS, threads)
+              .execute(() -> forward(client, targetPort));
+        }
+      } catch (IOException closed) {
+        // The test is over.
+      }
+    });
   }
 
   int port() {

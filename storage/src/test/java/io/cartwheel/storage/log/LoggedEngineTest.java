@@ -141,13 +141,12 @@ class LoggedEngineTest {
   void write_waitsAtTheBoundUntilTheEngineHasCaughtUp() throws Exception {
     int taken = fill();
     CompletableFuture<Void> write =
-        CompletableFuture.runAsync(
-            () -> {
-              try (WriteBatch batch = engine.newBatch()) {
-                batch.put(ROWS, key(taken), new byte[1]);
-                engine.write(batch, Durability.SYNCED);
-              }
-            });
+        CompletableFuture.runAsync(() -> {
+          try (WriteBatch batch = engine.newBatch()) {
+            batch.put(ROWS, key(taken), new byte[1]);
+            engine.write(batch, Durability.SYNCED);
+          }
+        });
     assertNull(engine.get(ROWS, key(taken)));
     assertFalse(write.isDone());
     loads.release();

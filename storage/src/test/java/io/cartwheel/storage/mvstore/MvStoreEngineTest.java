@@ -115,11 +115,10 @@ class MvStoreEngineTest extends StorageEngineContract {
     file.put(
         ROWS,
         IntStream.range(1, 4 * ROWS_COUNT)
-            .mapToObj(
-                i -> {
-                  int row = random.nextInt(ROWS_COUNT);
-                  return new Operation(ROWS, key(row), longValue(row, i));
-                })
+            .mapToObj(i -> {
+              int row = random.nextInt(ROWS_COUNT);
+              return new Operation(ROWS, key(row), longValue(row, i));
+            })
             .iterator());
     byte[] later = Files.readAllBytes(data.resolve("rows.mv"));
     assertTrue(later.length > sealed.length, "some of it was written");

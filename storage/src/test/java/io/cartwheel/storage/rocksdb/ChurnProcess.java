@@ -43,15 +43,14 @@ final class ChurnProcess {
     for (long number = first; !System.out.checkError(); number++) {
       try (WriteBatch batch = engine.newBatch()) {
         changes(thread, number)
-            .forEach(
-                (key, value) -> {
-                  Table table = key.hashCode() % 2 == 0 ? ROWS : META;
-                  if (value.isEmpty()) {
-                    batch.delete(table, key.getBytes(UTF_8));
-                  } else {
-                    batch.put(table, key.getBytes(UTF_8), value.getBytes(UTF_8));
-                  }
-                });
+            .forEach((key, value) -> {
+              Table table = key.hashCode() % 2 == 0 ? ROWS : META;
+              if (value.isEmpty()) {
+                batch.delete(table, key.getBytes(UTF_8));
+              } else {
+                batch.put(table, key.getBytes(UTF_8), value.getBytes(UTF_8));
+              }
+            });
         batch.put(META, thread.getBytes(UTF_8), Long.toString(number).getBytes(UTF_8));
         engine.write(batch, number % 50 == 0 ? Durability.SYNCED : Durability.BUFFERED);
       }

@@ -121,12 +121,11 @@ class LoggedRocksDbTest extends StorageEngineContract {
       for (int writer = 0; writer < 4; writer++) {
         String value = "of writer " + writer + ", ";
         writers.add(
-            CompletableFuture.runAsync(
-                () -> {
-                  for (int i = 0; i < 5_000; i++) {
-                    put(engine, ROWS, "key" + i % 50, value + i);
-                  }
-                }));
+            CompletableFuture.runAsync(() -> {
+              for (int i = 0; i < 5_000; i++) {
+                put(engine, ROWS, "key" + i % 50, value + i);
+              }
+            }));
       }
       writers.forEach(CompletableFuture::join);
       seen = range(engine, ROWS, null, null);

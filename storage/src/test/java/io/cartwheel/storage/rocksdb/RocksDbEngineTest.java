@@ -223,19 +223,18 @@ class RocksDbEngineTest extends StorageEngineContract {
     db.pauseBackgroundWork();
     AtomicInteger loaded = new AtomicInteger();
     CompletableFuture<Void> loads =
-        CompletableFuture.runAsync(
-            () -> {
-              for (int i = 0; i < 60; i++) {
-                byte[] value = bytes("" + i);
-                engine.load(
-                    ROWS,
-                    List.of(
-                        new WriteBatch.Operation(ROWS, bytes("a"), value),
-                        new WriteBatch.Operation(ROWS, bytes("gone"), i < 59 ? value : null),
-                        new WriteBatch.Operation(ROWS, bytes("z"), value)));
-                loaded.incrementAndGet();
-              }
-            });
+        CompletableFuture.runAsync(() -> {
+          for (int i = 0; i < 60; i++) {
+            byte[] value = bytes("" + i);
+            engine.load(
+                ROWS,
+                List.of(
+                    new WriteBatch.Operation(ROWS, bytes("a"), value),
+                    new WriteBatch.Operation(ROWS, bytes("gone"), i < 59 ? value : null),
+                    new WriteBatch.Operation(ROWS, bytes("z"), value)));
+            loaded.incrementAndGet();
+          }
+        });
     while (engine.gauges().get("write-stopped") == 0) {
       assertFalse(loads.isDone(), "nothing held it up");
       Thread.onSpinWait();

@@ -128,11 +128,8 @@ final class Wave {
         .limit(size)
         .distinct()
         .filter(one -> !one.equals(cutOff) || one.equals(waiters.get(0)))
-        .forEach(
-            one ->
-                chosen
-                    .computeIfAbsent(one.place, place -> new ArrayList<>())
-                    .add(one.arrivalMicros));
+        .forEach(one ->
+            chosen.computeIfAbsent(one.place, place -> new ArrayList<>()).add(one.arrivalMicros));
     admitNext();
   }
 
@@ -180,11 +177,10 @@ final class Wave {
     if (patience != null) {
       patience.cancel();
     }
-    awaited.forEach(
-        (silent, cancel) -> {
-          cancel.run();
-          listener.onVacant(silent);
-        });
+    awaited.forEach((silent, cancel) -> {
+      cancel.run();
+      listener.onVacant(silent);
+    });
     awaited.clear();
     pops.release();
     afterRound.run();

@@ -39,11 +39,10 @@ public final class GatewayRelay {
   public void passOn(NodeName from, ClusterEvent.Relayed relayed, IntConsumer done) {
     if (relayed.isFence()) {
       // A fence must reach the gateways without subscribers too, and must not wait for them.
-      broadcaster.whenRoutesAreKnown(
-          () -> {
-            receiversOf(relayed.notice(), from).forEach(gateway -> streams.tell(gateway, relayed));
-            done.accept(CONFIRMED);
-          });
+      broadcaster.whenRoutesAreKnown(() -> {
+        receiversOf(relayed.notice(), from).forEach(gateway -> streams.tell(gateway, relayed));
+        done.accept(CONFIRMED);
+      });
       return;
     }
     broadcaster.send(

@@ -87,23 +87,21 @@ public final class Interests {
 
   /** Calls {@code action} with each node that wants this event. */
   public void inEvent(int event, Consumer<NodeName> action) {
-    byNode.forEach(
-        (node, interest) -> {
-          if (has(interest.events(), event)) {
-            action.accept(node);
-          }
-        });
+    byNode.forEach((node, interest) -> {
+      if (has(interest.events(), event)) {
+        action.accept(node);
+      }
+    });
   }
 
   /** The nodes that want every change of this key; the set is the caller's. */
   public SortedSet<NodeName> inChanges(byte[] key) {
     SortedSet<NodeName> nodes = new TreeSet<>();
-    byNode.forEach(
-        (node, interest) -> {
-          if (interest.prefixes().stream().anyMatch(prefix -> begins(key, prefix))) {
-            nodes.add(node);
-          }
-        });
+    byNode.forEach((node, interest) -> {
+      if (interest.prefixes().stream().anyMatch(prefix -> begins(key, prefix))) {
+        nodes.add(node);
+      }
+    });
     return nodes;
   }
 

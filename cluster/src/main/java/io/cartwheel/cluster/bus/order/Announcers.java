@@ -63,9 +63,7 @@ final class Announcers {
     long sinceMillis = expiryMillis - WATCH_MILLIS;
     return owners.ownPlace() >= 0
         && owners.committed().subList(0, owners.ownPlace()).stream()
-            .allMatch(
-                owner ->
-                    isUnfit(owner)
-                        || unfitMillis.getOrDefault(owner, Long.MIN_VALUE) >= sinceMillis);
+            .allMatch(owner ->
+                isUnfit(owner) || unfitMillis.getOrDefault(owner, Long.MIN_VALUE) >= sinceMillis);
   }
 }

@@ -142,22 +142,20 @@ final class AttemptPublications {
     }
 
     void ask() {
-      claims.forEach(
-          (coordinator, claim) -> {
-            if (!claim.isFirst) {
-              router.send(coordinator, claim.request(ticket));
-            }
-          });
+      claims.forEach((coordinator, claim) -> {
+        if (!claim.isFirst) {
+          router.send(coordinator, claim.request(ticket));
+        }
+      });
       timer = shard.loop().schedule(REPEAT_MILLIS, this::onTimer);
     }
 
     private void onTimer() {
       claims
           .entrySet()
-          .removeIf(
-              claim ->
-                  !router.routes().reaches(claim.getKey())
-                      || ++claim.getValue().silentRepeats > MAX_SILENT_REPEATS);
+          .removeIf(claim ->
+              !router.routes().reaches(claim.getKey())
+                  || ++claim.getValue().silentRepeats > MAX_SILENT_REPEATS);
       ask();
       advance();
     }

@@ -140,12 +140,11 @@ public final class Reservations {
 
       void enter() {
         List<Integer> out = new ArrayList<>(0);
-        expired.forEach(
-            (index, key) -> {
-              if (keys.expiries.onReserved(key.key(), key.expiryMillis())) {
-                out.add(index);
-              }
-            });
+        expired.forEach((index, key) -> {
+          if (keys.expiries.onReserved(key.key(), key.expiryMillis())) {
+            out.add(index);
+          }
+        });
         place = keys.lines.enter(positions, false);
         // In this order, a place that is first at once takes a single report.
         place.whenFirst(() -> runOn(shard.loop(), Reservation.this::onPartFirst));

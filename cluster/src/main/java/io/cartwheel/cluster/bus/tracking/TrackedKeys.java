@@ -205,12 +205,11 @@ public final class TrackedKeys implements TrackingSweep.Table {
   }
 
   private void tellUntold() {
-    changing.forEach(
-        (key, isUntold) -> {
-          if (isUntold) {
-            tell(key, 0, null);
-          }
-        });
+    changing.forEach((key, isUntold) -> {
+      if (isUntold) {
+        tell(key, 0, null);
+      }
+    });
     changing.clear();
   }
 

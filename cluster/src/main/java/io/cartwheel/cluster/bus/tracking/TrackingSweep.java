@@ -103,15 +103,14 @@ final class TrackingSweep {
 
   /** A node that does not answer keeps its keys. */
   private void endSlice(Map<NodeName, EventMessages.Abandoned> answers) {
-    answers.forEach(
-        (reader, abandoned) -> {
-          for (EntryId key : abandoned.entries()) {
-            Set<NodeName> gone = slice.get(key);
-            if (gone != null) {
-              gone.add(reader);
-            }
-          }
-        });
+    answers.forEach((reader, abandoned) -> {
+      for (EntryId key : abandoned.entries()) {
+        Set<NodeName> gone = slice.get(key);
+        if (gone != null) {
+          gone.add(reader);
+        }
+      }
+    });
     slice.forEach(table::release);
     slice.clear();
     // Slices that ask nobody end at once, and must not hold the loop for a whole pass.

@@ -129,11 +129,10 @@ public final class PageTable {
 
   /** Those that were due are stored as they are. */
   public void onStored() {
-    forEachDue(
-        page -> {
-          enter(page, State.STORED);
-          recount(page);
-        });
+    forEachDue(page -> {
+      enter(page, State.STORED);
+      recount(page);
+    });
     due = List.of();
   }
 

@@ -40,12 +40,11 @@ final class LatestVersions {
   /** The keys that may have elements. */
   List<Key> collections() {
     List<Key> keys = new ArrayList<>();
-    merged.forEach(
-        (id, row) -> {
-          if (until.isAfter(id) && !row.elements().floor().covers(row.elements().written())) {
-            keys.add(Key.of(id));
-          }
-        });
+    merged.forEach((id, row) -> {
+      if (until.isAfter(id) && !row.elements().floor().covers(row.elements().written())) {
+        keys.add(Key.of(id));
+      }
+    });
     return keys;
   }
 

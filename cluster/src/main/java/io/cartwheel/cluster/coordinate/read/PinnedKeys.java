@@ -35,12 +35,11 @@ public final class PinnedKeys {
     hasFetched = true;
     fetching = keys.length;
     for (LocalElements.Held key : keys) {
-      key.whenResident(
-          () -> {
-            if (--fetching == 0) {
-              task.run();
-            }
-          });
+      key.whenResident(() -> {
+        if (--fetching == 0) {
+          task.run();
+        }
+      });
     }
   }
 

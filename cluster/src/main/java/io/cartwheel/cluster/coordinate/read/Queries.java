@@ -241,12 +241,11 @@ public final class Queries {
 
     @Override
     protected void awaitNextStep(Runnable task) {
-      longResults.whenNotFull(
-          () -> {
-            if (!isEnded()) {
-              super.awaitNextStep(task);
-            }
-          });
+      longResults.whenNotFull(() -> {
+        if (!isEnded()) {
+          super.awaitNextStep(task);
+        }
+      });
     }
 
     /** They may have seen staged rows, and no reader may see what a crash could still undo. */

@@ -135,12 +135,9 @@ record BulkRequests(RequestShard home, Witness witness, List<TransactionShard> s
             shard.executor().shard().loop(),
             () ->
                 own.stream()
-                    .forEach(
-                        i ->
-                            handler.handle(
-                                shard.locks(),
-                                parts.get(i),
-                                result -> onResult.accept(result, i))));
+                    .forEach(i ->
+                        handler.handle(
+                            shard.locks(), parts.get(i), result -> onResult.accept(result, i))));
       }
     }
   }

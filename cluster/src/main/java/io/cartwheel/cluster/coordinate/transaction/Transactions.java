@@ -194,13 +194,12 @@ public final class Transactions implements TransactionRoute {
         record.forEachKey((key, copies) -> locks.put(key, new Held(attempt, copies)));
       }
     }
-    locks.forEach(
-        (key, held) -> {
-          int partition = key.partition(partitions);
-          onShard(
-              Share.shardOf(partition, shards.size()),
-              shard -> shard.locks().restore(held.attempt, partition, key, held.copies));
-        });
+    locks.forEach((key, held) -> {
+      int partition = key.partition(partitions);
+      onShard(
+          Share.shardOf(partition, shards.size()),
+          shard -> shard.locks().restore(held.attempt, partition, key, held.copies));
+    });
     overdueRecords.addAndGet(stored.size());
     for (StoredRecord record : stored) {
       onShard(

@@ -404,9 +404,8 @@ public final class ClusterBootstrap {
 
   /** The nodes that have connected before there was a ring, and are not in it, wait to join. */
   private void seatStrangers() {
-    connected.forEach(
-        (name, peer) ->
-            requireRing().putIfAbsent(name, MemberState.of(peer, MemberState.Status.WAITING)));
+    connected.forEach((name, peer) ->
+        requireRing().putIfAbsent(name, MemberState.of(peer, MemberState.Status.WAITING)));
   }
 
   /** The partition table; null while there is none. */

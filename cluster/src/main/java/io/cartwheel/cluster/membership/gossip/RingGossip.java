@@ -142,11 +142,10 @@ public final class RingGossip {
     }
     if (!publishComes) {
       publishComes = true;
-      loop.execute(
-          () -> {
-            publishComes = false;
-            host.publishRing();
-          });
+      loop.execute(() -> {
+        publishComes = false;
+        host.publishRing();
+      });
     }
     if (!writeComes) {
       writeComes = true;
@@ -296,12 +295,11 @@ public final class RingGossip {
     ticks++;
     differing.keySet().retainAll(host.connected());
     List<NodeName> others = new ArrayList<>();
-    differing.forEach(
-        (peer, times) -> {
-          if (times > 1) {
-            others.add(peer);
-          }
-        });
+    differing.forEach((peer, times) -> {
+      if (times > 1) {
+        others.add(peer);
+      }
+    });
     if (others.isEmpty()) {
       return;
     }
@@ -330,11 +328,10 @@ public final class RingGossip {
    * @param done run once it is on the disk
    */
   public void commit(Runnable done) {
-    change(
-        () -> {
-          bootstrap.commit();
-          return true;
-        });
+    change(() -> {
+      bootstrap.commit();
+      return true;
+    });
     notes.write(done);
   }
 
@@ -344,12 +341,11 @@ public final class RingGossip {
    * @param done run once it is on the disk
    */
   public void enact(List<MemberState> seats, Runnable done) {
-    change(
-        () -> {
-          seats.forEach(bootstrap::onWord);
-          bootstrap.plan();
-          return true;
-        });
+    change(() -> {
+      seats.forEach(bootstrap::onWord);
+      bootstrap.plan();
+      return true;
+    });
     notes.write(done);
   }
 
@@ -365,11 +361,10 @@ public final class RingGossip {
 
   /** Plans where the partitions go. */
   public void plan() {
-    change(
-        () -> {
-          bootstrap.plan();
-          return true;
-        });
+    change(() -> {
+      bootstrap.plan();
+      return true;
+    });
   }
 
   /** Runs the task once what is known now is on the disk. */
@@ -383,15 +378,14 @@ public final class RingGossip {
    * @param isNews whether the peers do not know it
    */
   public void onEntry(int partition, PartitionTable.Entry entry, boolean isNews) {
-    loop.execute(
-        () -> {
-          if (bootstrap.onEntry(partition, entry) == ClusterBootstrap.Told.RING_CHANGED) {
-            onLearned();
-            if (isNews) {
-              tellSoon(partition, entry);
-            }
-          }
-        });
+    loop.execute(() -> {
+      if (bootstrap.onEntry(partition, entry) == ClusterBootstrap.Told.RING_CHANGED) {
+        onLearned();
+        if (isNews) {
+          tellSoon(partition, entry);
+        }
+      }
+    });
   }
 
   private void tellSoon(int partition, PartitionTable.Entry entry) {
@@ -408,15 +402,13 @@ public final class RingGossip {
 
   /** As {@link io.cartwheel.cluster.shard.Ring#change}; from any thread. */
   public void decide(int partition, PartitionTable.Entry entry) {
-    loop.execute(
-        () -> {
-          decided.put(partition, entry);
-          notes.write(
-              () -> {
-                decided.remove(partition, entry);
-                onEntry(partition, entry, true);
-              });
-        });
+    loop.execute(() -> {
+      decided.put(partition, entry);
+      notes.write(() -> {
+        decided.remove(partition, entry);
+        onEntry(partition, entry, true);
+      });
+    });
   }
 
   /** A peer knows a later entry of a partition than this node; from any thread. */

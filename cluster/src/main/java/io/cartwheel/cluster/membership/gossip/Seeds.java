@@ -109,11 +109,10 @@ final class Seeds {
     return resolved.keySet().stream()
         .filter(name -> !name.equals(self.peerAddress()) && !name.startsWith("localhost:"))
         .findFirst()
-        .map(
-            name ->
-                "waiting for other nodes: seed "
-                    + name
-                    + " leads only to this one; for a cluster of one, leave cluster.seeds empty")
+        .map(name ->
+            "waiting for other nodes: seed "
+                + name
+                + " leads only to this one; for a cluster of one, leave cluster.seeds empty")
         .orElse(null);
   }
 

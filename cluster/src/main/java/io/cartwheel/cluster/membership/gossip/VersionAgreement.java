@@ -231,12 +231,11 @@ public final class VersionAgreement {
   private void prepareToActivate(int version) {
     // Also those that are not connected yet: their handshakes may have been admitted.
     new TreeMap<>(peers)
-        .forEach(
-            (peer, known) -> {
-              if (known.stored().required() < version) {
-                host.disconnect(peer, "it is not at cluster version " + version);
-              }
-            });
+        .forEach((peer, known) -> {
+          if (known.stored().required() < version) {
+            host.disconnect(peer, "it is not at cluster version " + version);
+          }
+        });
     wanted = new StoredVersion(version, wanted.required());
   }
 
@@ -244,11 +243,10 @@ public final class VersionAgreement {
   private boolean isAnyPeerAboutToStore(int version) {
     return host.connected().stream()
         .map(this::of)
-        .anyMatch(
-            known ->
-                known != null
-                    && known.supported().contains(version)
-                    && known.stored().required() < version);
+        .anyMatch(known ->
+            known != null
+                && known.supported().contains(version)
+                && known.stored().required() < version);
   }
 
   private int lowestAmongMembers(ToIntFunction<NodeVersions> number) {
@@ -280,10 +278,9 @@ public final class VersionAgreement {
         loop.execute(() -> loop.schedule(RETRY_MILLIS, () -> io.execute(() -> writeOnIo(version))));
       }
     } catch (RuntimeException broken) {
-      loop.execute(
-          () -> {
-            throw broken;
-          });
+      loop.execute(() -> {
+        throw broken;
+      });
     }
   }
 

@@ -153,19 +153,18 @@ public final class Reachability {
     ticked = true;
     lastTickNanos = nowNanos;
     List<Change> changes = new ArrayList<>();
-    peers.forEach(
-        (name, peer) -> {
-          if (!peer.reachable) {
-            return;
-          }
-          if (wasPaused) {
-            peer.heardNanos = nowNanos;
-          } else if (health.discount(nowNanos - peer.heardNanos) > timeoutNanos) {
-            peer.reachable = false;
-            peer.losses++;
-            changes.add(new Change(name, false, false));
-          }
-        });
+    peers.forEach((name, peer) -> {
+      if (!peer.reachable) {
+        return;
+      }
+      if (wasPaused) {
+        peer.heardNanos = nowNanos;
+      } else if (health.discount(nowNanos - peer.heardNanos) > timeoutNanos) {
+        peer.reachable = false;
+        peer.losses++;
+        changes.add(new Change(name, false, false));
+      }
+    });
     return changes;
   }
 
@@ -185,38 +184,35 @@ public final class Reachability {
    */
   public List<NodeName> toReconnect(long nowNanos) {
     List<NodeName> names = new ArrayList<>();
-    peers.forEach(
-        (name, peer) -> {
-          if (peer.connected
-              && !peer.reachable
-              && health.discount(nowNanos - peer.heardNanos) > RECONNECT_TIMEOUTS * timeoutNanos) {
-            peer.heardNanos = nowNanos;
-            names.add(name);
-          }
-        });
+    peers.forEach((name, peer) -> {
+      if (peer.connected
+          && !peer.reachable
+          && health.discount(nowNanos - peer.heardNanos) > RECONNECT_TIMEOUTS * timeoutNanos) {
+        peer.heardNanos = nowNanos;
+        names.add(name);
+      }
+    });
     return names;
   }
 
   /** The connected peers, silent ones too: a heartbeat may bring them back. */
   public SortedSet<NodeName> connected() {
     SortedSet<NodeName> names = new TreeSet<>();
-    peers.forEach(
-        (name, peer) -> {
-          if (peer.connected) {
-            names.add(name);
-          }
-        });
+    peers.forEach((name, peer) -> {
+      if (peer.connected) {
+        names.add(name);
+      }
+    });
     return names;
   }
 
   public SortedSet<NodeName> reachable() {
     SortedSet<NodeName> names = new TreeSet<>();
-    peers.forEach(
-        (name, peer) -> {
-          if (peer.reachable) {
-            names.add(name);
-          }
-        });
+    peers.forEach((name, peer) -> {
+      if (peer.reachable) {
+        names.add(name);
+      }
+    });
     return names;
   }
 }

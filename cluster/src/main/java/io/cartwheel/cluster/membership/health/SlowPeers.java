@@ -93,12 +93,11 @@ public final class SlowPeers {
   /** Renews the verdicts on the reachable members. */
   public void judge(NodeNames members) {
     List<NodeName> found = new ArrayList<>(0);
-    peers.forEach(
-        (name, peer) -> {
-          if (members.contains(name) && isLate(name, peer, members)) {
-            found.add(name);
-          }
-        });
+    peers.forEach((name, peer) -> {
+      if (members.contains(name) && isLate(name, peer, members)) {
+        found.add(name);
+      }
+    });
     slow = found.isEmpty() ? NodeNames.NONE : new NodeNames(found);
   }
 

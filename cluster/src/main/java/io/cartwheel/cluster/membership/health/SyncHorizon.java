@@ -88,24 +88,23 @@ public final class SyncHorizon {
   private PartitionLag lagIn(MembershipView view, PartitionTable owners, long nowNanos) {
     byte[] lagging = new byte[owners.partitions()];
     BitSet undelivered = new BitSet();
-    present.forEach(
-        (member, sinceNanos) -> {
-          Transit transit = heartbeats.transitOf(member);
-          if (transit != null) {
-            undelivered.or(transit.undelivered());
-            receivedTime = Math.max(receivedTime, transit.receivedTime());
-          }
-          if (nowNanos - sinceNanos < SETTLE_NANOS) {
-            // The owners may not have acted on its reports of hints yet.
-            BitSet all = new BitSet();
-            all.set(0, lagging.length);
-            count(all, lagging);
-          } else if (transit != null && !transit.behind().isEmpty()) {
-            count(transit.behind(), lagging);
-          } else if (!heartbeats.isInSync(member)) {
-            count(ownedBy(member, owners), lagging);
-          }
-        });
+    present.forEach((member, sinceNanos) -> {
+      Transit transit = heartbeats.transitOf(member);
+      if (transit != null) {
+        undelivered.or(transit.undelivered());
+        receivedTime = Math.max(receivedTime, transit.receivedTime());
+      }
+      if (nowNanos - sinceNanos < SETTLE_NANOS) {
+        // The owners may not have acted on its reports of hints yet.
+        BitSet all = new BitSet();
+        all.set(0, lagging.length);
+        count(all, lagging);
+      } else if (transit != null && !transit.behind().isEmpty()) {
+        count(transit.behind(), lagging);
+      } else if (!heartbeats.isInSync(member)) {
+        count(ownedBy(member, owners), lagging);
+      }
+    });
     countRemovedOwners(view, owners, lagging);
     for (Change change : changes) {
       change.partitions.stream().forEach(partition -> lagging[partition] = PartitionLag.ALL_NODES);

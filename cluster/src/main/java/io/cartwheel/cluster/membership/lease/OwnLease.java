@@ -315,16 +315,15 @@ public final class OwnLease implements LeaseStatus {
 
   private void catchUp(Duties node) {
     long transition = enter(State.CATCHING_UP);
-    node.catchUp(
-        hasAnswer -> {
-          if (transition == term() && hasAnswer) {
-            enter(State.HELD);
-            log.info("serving under a lease from the members");
-          } else if (transition == term()) {
-            // The next review tries again.
-            drain(node);
-          }
-        });
+    node.catchUp(hasAnswer -> {
+      if (transition == term() && hasAnswer) {
+        enter(State.HELD);
+        log.info("serving under a lease from the members");
+      } else if (transition == term()) {
+        // The next review tries again.
+        drain(node);
+      }
+    });
   }
 
   private long enter(State next) {
@@ -335,13 +334,12 @@ public final class OwnLease implements LeaseStatus {
   private void acknowledge(Duties node, KeyspaceChange step) {
     if (!step.equals(awaitedStep)) {
       awaitedStep = step;
-      node.afterRequestsOfOldKeyspaces(
-          () -> {
-            if (step.equals(awaitedStep)) {
-              acknowledgedStep = step;
-              onAsking.run();
-            }
-          });
+      node.afterRequestsOfOldKeyspaces(() -> {
+        if (step.equals(awaitedStep)) {
+          acknowledgedStep = step;
+          onAsking.run();
+        }
+      });
     }
   }
 }

@@ -173,11 +173,10 @@ public final class KeyspaceAgreement {
     boolean allKnowOptions =
         bootstrap.members().stream()
             .map(member -> peers.versions.of(member.name()))
-            .allMatch(
-                known ->
-                    known != null
-                        && needed.isActiveAt(known.supported().newest())
-                        && configured.fitVersion(known.supported().newest()));
+            .allMatch(known ->
+                known != null
+                    && needed.isActiveAt(known.supported().newest())
+                    && configured.fitVersion(known.supported().newest()));
     if (allKnowOptions && bootstrap.identity().restoredFrom() == 0) {
       bootstrap.onKeyspaces(KeyspaceChange.founding(configured));
     }
@@ -201,9 +200,8 @@ public final class KeyspaceAgreement {
     return configured.fitVersion(peers.versions.newestOfAll())
         && host.view().members().stream()
             .map(member -> peers.reports.keyspacesOf(member.name()))
-            .allMatch(
-                report ->
-                    report == null || report.configured() == configured.clusterWideFingerprint());
+            .allMatch(report ->
+                report == null || report.configured() == configured.clusterWideFingerprint());
   }
 
   /** A peer that has missed changes should hear of them before it serves again. */

@@ -97,11 +97,10 @@ public record PersistedRingState(
     out.writeVarint(seeds.size());
     seeds.forEach(out::writeString);
     out.writeVarint(answeredBy.size());
-    answeredBy.forEach(
-        (seed, name) -> {
-          out.writeString(seed);
-          RingCodec.writeName(out, name);
-        });
+    answeredBy.forEach((seed, name) -> {
+      out.writeString(seed);
+      RingCodec.writeName(out, name);
+    });
     out.writeLong(origin);
     RingCodec.writeSeats(out, seats);
     RingCodec.writeTable(out, table);

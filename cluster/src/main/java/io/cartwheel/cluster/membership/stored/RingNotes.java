@@ -85,17 +85,15 @@ public final class RingNotes {
             () -> loop.schedule(RETRY_MILLIS, () -> io.execute(() -> write(bytes, served))));
         return;
       }
-      loop.execute(
-          () -> {
-            writing = false;
-            served.forEach(Runnable::run);
-            begin();
-          });
+      loop.execute(() -> {
+        writing = false;
+        served.forEach(Runnable::run);
+        begin();
+      });
     } catch (RuntimeException broken) {
-      loop.execute(
-          () -> {
-            throw broken;
-          });
+      loop.execute(() -> {
+        throw broken;
+      });
     }
   }
 }

@@ -111,11 +111,10 @@ public final class LiveCounts implements RowListener, Summarizer {
    */
   List<Integer> occupied(int database, List<Integer> wanted, long nowMillis) {
     return wanted.stream()
-        .filter(
-            partition ->
-                sum(List.of(partition), nowMillis)
-                    .map(all -> KeyCount.liveIn(database, all) != 0)
-                    .orElse(true))
+        .filter(partition ->
+            sum(List.of(partition), nowMillis)
+                .map(all -> KeyCount.liveIn(database, all) != 0)
+                .orElse(true))
         .toList();
   }
 

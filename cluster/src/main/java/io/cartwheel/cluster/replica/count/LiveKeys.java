@@ -106,11 +106,10 @@ public final class LiveKeys {
       for (LiveCounts ofShard : counts) {
         ofShard
             .loop()
-            .execute(
-                () -> {
-                  T answer = question.apply(ofShard);
-                  shard.loop().execute(() -> onAnswer.accept(answer));
-                });
+            .execute(() -> {
+              T answer = question.apply(ofShard);
+              shard.loop().execute(() -> onAnswer.accept(answer));
+            });
       }
     }
 

@@ -42,11 +42,10 @@ final class PartitionCounts {
 
   /** As {@link LiveCount#add(LiveCount)}. */
   void add(PartitionCounts other) {
-    other.byDatabase.forEach(
-        (database, theirs) -> {
-          of(database).live.add(theirs.live);
-          of(database).rows += theirs.rows;
-        });
+    other.byDatabase.forEach((database, theirs) -> {
+      of(database).live.add(theirs.live);
+      of(database).rows += theirs.rows;
+    });
   }
 
   /**
@@ -67,13 +66,12 @@ final class PartitionCounts {
   /** The databases of clients that have live keys. Time must not go back between calls. */
   List<KeyCount> live(long nowMillis) {
     List<KeyCount> all = new ArrayList<>();
-    byDatabase.forEach(
-        (database, counts) -> {
-          long live = counts.live.live(nowMillis);
-          if (live != 0 && database != Database.SYSTEM) {
-            all.add(new KeyCount(database, live, counts.live.expiring()));
-          }
-        });
+    byDatabase.forEach((database, counts) -> {
+      long live = counts.live.live(nowMillis);
+      if (live != 0 && database != Database.SYSTEM) {
+        all.add(new KeyCount(database, live, counts.live.expiring()));
+      }
+    });
     return all;
   }
 

@@ -114,11 +114,10 @@ final class ElementCommits implements ElementIndexes, SecondaryIndex {
     OpenKey key = keys.openUncounted(Key.of(id)).open;
     key.use();
     key.load();
-    key.layout.whenKnown(
-        () -> {
-          task.run();
-          key.leave();
-        });
+    key.layout.whenKnown(() -> {
+      task.run();
+      key.leave();
+    });
   }
 
   @Override

@@ -76,9 +76,8 @@ public final class IndexBuilder {
   }
 
   private void writePages() {
-    resident.forEach(
-        (number, page) ->
-            writer.batch().put(NodeStore.PAGES, PageFile.placeOf(place, number), page.bytes()));
+    resident.forEach((number, page) ->
+        writer.batch().put(NodeStore.PAGES, PageFile.placeOf(place, number), page.bytes()));
     resident.clear();
   }
 

@@ -75,11 +75,10 @@ final class KeyStates {
             reader.accept(head, held.peers.state(held.open.index()));
             held.release();
           } else {
-            held.open.whenResident(
-                () -> {
-                  readOpen(key, reader, onOverloaded);
-                  held.release();
-                });
+            held.open.whenResident(() -> {
+              readOpen(key, reader, onOverloaded);
+              held.release();
+            });
           }
         };
     if (!ports.rows().tryReadVersions(key, onHead)) {

@@ -305,11 +305,10 @@ final class OpenKey {
     try {
       found = reader.apply(index());
     } catch (CacheMiss missing) {
-      whenResident(
-          () -> {
-            read(reader, then);
-            release();
-          });
+      whenResident(() -> {
+        read(reader, then);
+        release();
+      });
       return;
     }
     then.accept(found);

@@ -317,11 +317,10 @@ final class RangeSync {
       calls.close();
       shard
           .loop()
-          .execute(
-              () -> {
-                done.onEnded(reached, merged);
-                open.leave();
-              });
+          .execute(() -> {
+            done.onEnded(reached, merged);
+            open.leave();
+          });
     }
   }
 }

@@ -34,12 +34,10 @@ record Slice(List<RowWalk.Found> found, byte[] until, int rowsRead) {
     Threshold maxRows = ports.shard().thresholds().get(ClusterThreshold.SLICE_ROWS);
     ports
         .rows()
-        .atBoundary(
-            () ->
-                ports
-                    .disk()
-                    .walk(
-                        begin, end, range -> walk(range, to, wanted, maxRows), ports.loop(), then));
+        .atBoundary(() ->
+            ports
+                .disk()
+                .walk(begin, end, range -> walk(range, to, wanted, maxRows), ports.loop(), then));
   }
 
   private static Slice walk(

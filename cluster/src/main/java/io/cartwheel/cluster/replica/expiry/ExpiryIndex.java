@@ -125,11 +125,10 @@ public final class ExpiryIndex implements RowListener, Summarizer {
    * although more are due. One call at a time.
    */
   public void poll(Consumer<List<Due>> then) {
-    wheel.poll(
-        entries -> {
-          unvisited = entries.stream().filter(this::isOfThisShard).toList();
-          then.accept(unvisited);
-        });
+    wheel.poll(entries -> {
+      unvisited = entries.stream().filter(this::isOfThisShard).toList();
+      then.accept(unvisited);
+    });
   }
 
   /** The rows of all polled entries have been visited, and their changes committed. */

@@ -28,15 +28,14 @@ final class HintChanges implements SecondaryIndex {
 
   @Override
   public void addChangesTo(WriteBatch batch) {
-    staged.forEach(
-        (change, hint) -> {
-          byte[] stored = HintKey.of(change.target, change.id);
-          if (hint == null) {
-            batch.delete(NodeStore.HINTS, stored);
-          } else {
-            batch.put(NodeStore.HINTS, stored, HintKey.value(hint));
-          }
-        });
+    staged.forEach((change, hint) -> {
+      byte[] stored = HintKey.of(change.target, change.id);
+      if (hint == null) {
+        batch.delete(NodeStore.HINTS, stored);
+      } else {
+        batch.put(NodeStore.HINTS, stored, HintKey.value(hint));
+      }
+    });
   }
 
   @Override

@@ -142,24 +142,22 @@ public final class HintTable {
   /** The nodes for which something of a partition is kept, in order of their names. */
   public List<NodeName> targetsIn(int partition) {
     List<NodeName> names = new ArrayList<>();
-    targets.forEach(
-        (name, index) -> {
-          if (index.has(partition)) {
-            names.add(name);
-          }
-        });
+    targets.forEach((name, index) -> {
+      if (index.has(partition)) {
+        names.add(name);
+      }
+    });
     return names;
   }
 
   /** The nodes for which something is kept, in order of their names. */
   public List<NodeName> targets() {
     List<NodeName> names = new ArrayList<>();
-    targets.forEach(
-        (name, index) -> {
-          if (index.size() > 0) {
-            names.add(name);
-          }
-        });
+    targets.forEach((name, index) -> {
+      if (index.size() > 0) {
+        names.add(name);
+      }
+    });
     return names;
   }
 
@@ -270,12 +268,11 @@ public final class HintTable {
       }
       return;
     }
-    targets.forEach(
-        (name, index) -> {
-          if (target == null || name.equals(target)) {
-            index.mark(target == null, bitmap);
-          }
-        });
+    targets.forEach((name, index) -> {
+      if (target == null || name.equals(target)) {
+        index.mark(target == null, bitmap);
+      }
+    });
   }
 
   /**
@@ -285,12 +282,11 @@ public final class HintTable {
    */
   public boolean addTargetsTo(Set<NodeName> names) {
     boolean areKnown = loaded;
-    targets.forEach(
-        (name, index) -> {
-          if (index.hasAny()) {
-            names.add(name);
-          }
-        });
+    targets.forEach((name, index) -> {
+      if (index.hasAny()) {
+        names.add(name);
+      }
+    });
     return areKnown;
   }
 

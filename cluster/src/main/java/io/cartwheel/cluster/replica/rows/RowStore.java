@@ -253,11 +253,10 @@ public final class RowStore {
    * has: what is staged later is neither stored nor told to them.
    */
   public void seal(Runnable sealed) {
-    commit.seal(
-        () -> {
-          stager.listeners.clear();
-          sealed.run();
-        });
+    commit.seal(() -> {
+      stager.listeners.clear();
+      sealed.run();
+    });
   }
 
   /** Runs {@code task} when every change so far is on the disk, whatever its keyspace asks. */

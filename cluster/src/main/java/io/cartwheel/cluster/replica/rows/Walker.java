@@ -104,11 +104,10 @@ public final class Walker {
 
     /** Runs {@code begin} when it is this pass's turn, which lasts until {@link #onRead}. */
     public void awaitTurn(Runnable begin) {
-      waiting.add(
-          () -> {
-            begunNanos = disk.nanos();
-            begin.run();
-          });
+      waiting.add(() -> {
+        begunNanos = disk.nanos();
+        begin.run();
+      });
       readNext();
     }
 

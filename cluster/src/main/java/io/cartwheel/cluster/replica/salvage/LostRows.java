@@ -44,9 +44,8 @@ public record LostRows(
     }
     return new LostRows(
         in.readList(ByteReader::readString),
-        in.readList(
-            from ->
-                new RowRange(new StorageKey(from.readBytes()), new StorageKey(from.readBytes()))),
+        in.readList(from ->
+            new RowRange(new StorageKey(from.readBytes()), new StorageKey(from.readBytes()))),
         in.readList(from -> from.readVarint(Integer.MAX_VALUE)),
         in.readBoolean());
   }

@@ -52,11 +52,9 @@ public record SalvageNote(long id, Damage damage, boolean keepsOlder, boolean is
     long id = in.readLong();
     List<String> files = in.readList(ByteReader::readString);
     List<Damage.Loss> losses =
-        in.readList(
-            from ->
-                new Damage.Loss(
-                    new Table(from.readString()),
-                    new KeyRange(from.readBytes(), from.readBytes())));
+        in.readList(from ->
+            new Damage.Loss(
+                new Table(from.readString()), new KeyRange(from.readBytes(), from.readBytes())));
     Damage damage = new Damage(files, losses, in.readBoolean());
     return new SalvageNote(id, damage, in.readBoolean(), in.readBoolean());
   }

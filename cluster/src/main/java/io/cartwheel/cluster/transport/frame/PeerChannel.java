@@ -264,19 +264,17 @@ public final class PeerChannel extends ByteToMessageDecoder {
     loop = home;
     home.netty()
         .register(channel)
-        .addListener(
-            there -> {
-              if (!there.isSuccess()) {
-                channel.close();
-                onClosedInMove();
-                return;
-              }
-              home.run(
-                  () -> {
-                    then.run();
-                    resume();
-                  });
-            });
+        .addListener(there -> {
+          if (!there.isSuccess()) {
+            channel.close();
+            onClosedInMove();
+            return;
+          }
+          home.run(() -> {
+            then.run();
+            resume();
+          });
+        });
   }
 
   /** Netty does not tell of a close that comes while a channel leaves its loop. */
@@ -335,10 +333,8 @@ public final class PeerChannel extends ByteToMessageDecoder {
       int length = in.getInt(in.readerIndex());
       if (length < Frames.HEADER_BYTES || length > maxFrameBytes) {
         ended = true;
-        loop.run(
-            () ->
-                conversation.onGarbage(
-                    "a frame of " + Integer.toUnsignedString(length) + " bytes"));
+        loop.run(() ->
+            conversation.onGarbage("a frame of " + Integer.toUnsignedString(length) + " bytes"));
         ctx.close();
         break;
       }
@@ -424,9 +420,8 @@ public final class PeerChannel extends ByteToMessageDecoder {
       return;
     }
     ctx.close();
-    loop.run(
-        () -> {
-          throw new IllegalStateException("in " + ctx.channel(), cause);
-        });
+    loop.run(() -> {
+      throw new IllegalStateException("in " + ctx.channel(), cause);
+    });
   }
 }

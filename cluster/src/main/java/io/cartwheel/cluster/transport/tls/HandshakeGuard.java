@@ -81,14 +81,13 @@ final class HandshakeGuard extends ChannelDuplexHandler {
   /** Runs a delegated task of the handshake. Called on the channel's loop. */
   void runTask(Runnable task) {
     tasks++;
-    threads.execute(
-        () -> {
-          if (context.channel().isOpen()) {
-            hasBegun = true;
-            task.run();
-            context.executor().execute(this::onTaskDone);
-          }
-        });
+    threads.execute(() -> {
+      if (context.channel().isOpen()) {
+        hasBegun = true;
+        task.run();
+        context.executor().execute(this::onTaskDone);
+      }
+    });
   }
 
   private void onTaskDone() {

@@ -80,26 +80,23 @@ public final class TlsHandshakes implements AutoCloseable {
     channel.pipeline().addFirst("tls-guard", guard).addAfter("tls-guard", "tls", handler);
     handler
         .handshakeFuture()
-        .addListener(
-            done -> {
-              String refusal =
-                  done.isSuccess()
-                      ? expiry(handler.peerCertificate())
-                      : reason(done.cause(), guard);
-              if (done.isSuccess() && refusal == null) {
-                completed.inc();
-                guard.onEstablished();
-                onEstablished.run();
-                return;
-              }
-              if (refusal != null) {
-                failed.inc();
-                onRefused.accept(refusal);
-              }
-              if (done.isSuccess()) {
-                handler.refuse();
-              }
-            });
+        .addListener(done -> {
+          String refusal =
+              done.isSuccess() ? expiry(handler.peerCertificate()) : reason(done.cause(), guard);
+          if (done.isSuccess() && refusal == null) {
+            completed.inc();
+            guard.onEstablished();
+            onEstablished.run();
+            return;
+          }
+          if (refusal != null) {
+            failed.inc();
+            onRefused.accept(refusal);
+          }
+          if (done.isSuccess()) {
+            handler.refuse();
+          }
+        });
     return handler;
   }
 

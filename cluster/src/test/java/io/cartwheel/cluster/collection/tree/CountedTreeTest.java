@@ -191,11 +191,10 @@ class CountedTreeTest {
     List<byte[]> keys = new ArrayList<>(journal.keySet());
     Collections.shuffle(keys, new Random(seed));
     for (byte[] key : keys) {
-      patiently(
-          () -> {
-            tree.redo(key, journal.get(key));
-            return null;
-          });
+      patiently(() -> {
+        tree.redo(key, journal.get(key));
+        return null;
+      });
     }
     tree.onRedone(ifResident::hasChanged);
   }
@@ -207,11 +206,10 @@ class CountedTreeTest {
   }
 
   private void store() {
-    ifResident.forEachDue(
-        page -> {
-          disk.put(page.number(), page.bytes().clone());
-          waiting.remove(page.number());
-        });
+    ifResident.forEachDue(page -> {
+      disk.put(page.number(), page.bytes().clone());
+      waiting.remove(page.number());
+    });
     ifResident.onStored();
   }
 

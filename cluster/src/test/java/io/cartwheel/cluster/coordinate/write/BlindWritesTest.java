@@ -108,11 +108,8 @@ class BlindWritesTest {
 
     assertEquals(
         1,
-        cluster.sentCount(
-            s ->
-                s.message() instanceof Merge
-                    && s.is(Merge.class, "n2")
-                    && !s.from().equals(s.to())));
+        cluster.sentCount(s ->
+            s.message() instanceof Merge && s.is(Merge.class, "n2") && !s.from().equals(s.to())));
     assertEquals(Map.of(), cluster.inFlight());
   }
 

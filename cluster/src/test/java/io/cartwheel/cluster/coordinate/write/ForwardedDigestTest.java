@@ -138,11 +138,10 @@ class ForwardedDigestTest {
     var forwarder = cluster.node(3);
     var request =
         WriteRequest.readModifyWrite(List.of(TestUpdates.key(LOCK)), TestUpdates.of("GETDEL"), 0);
-    forwarder.loop.execute(
-        () -> {
-          forwarder.rows.replace(TestUpdates.key(LOCK), StoredRow.ABSENT, new StoredRow(row, null));
-          forwarder.coordinator.write(request, result -> {});
-        });
+    forwarder.loop.execute(() -> {
+      forwarder.rows.replace(TestUpdates.key(LOCK), StoredRow.ABSENT, new StoredRow(row, null));
+      forwarder.coordinator.write(request, result -> {});
+    });
     cluster.settle();
     assertEquals(List.of(Forward.NO_DIGEST), digests());
   }

@@ -57,10 +57,9 @@ class RetriedWritesTest {
             throw new AssertionError("there is no other node");
           }
         };
-    node.loop.execute(
-        () ->
-            node.coordinator.write(
-                WriteRequest.plain(List.of(TestUpdates.key("slow")), slow, 0), result -> {}));
+    node.loop.execute(() ->
+        node.coordinator.write(
+            WriteRequest.plain(List.of(TestUpdates.key("slow")), slow, 0), result -> {}));
     Later<Result<byte[]>> behind = single.incr(1, "k");
 
     assertEquals(

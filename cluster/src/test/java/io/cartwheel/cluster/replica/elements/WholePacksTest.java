@@ -135,14 +135,10 @@ class WholePacksTest {
     turn(() -> write(1));
     turn(() -> write(2));
     Pack unsifted = new Pack(new StoredRow(head(3, 1), null), stored().entries());
-    turn(
-        () -> {
-          replica
-              .rows(0)
-              .stager()
-              .stage(PackChange.between(KEY, stored(), PackRecord.of(unsifted)));
-          replica.rows(0).onIndexChanged();
-        });
+    turn(() -> {
+      replica.rows(0).stager().stage(PackChange.between(KEY, stored(), PackRecord.of(unsifted)));
+      replica.rows(0).onIndexChanged();
+    });
 
     assertEquals(unsifted.sifted().digest(), check().digest());
     assertEquals(1, stored().entries().size());
@@ -152,15 +148,14 @@ class WholePacksTest {
   void droppedElement_retiresTheActor() {
     turn(() -> write(1));
 
-    turn(
-        () ->
-            replica
-                .rows(0)
-                .update(
-                    List.of(field(1)),
-                    rows -> List.of(StoredRow.ABSENT),
-                    Durability.BUFFERED,
-                    () -> {}));
+    turn(() ->
+        replica
+            .rows(0)
+            .update(
+                List.of(field(1)),
+                rows -> List.of(StoredRow.ABSENT),
+                Durability.BUFFERED,
+                () -> {}));
 
     turn(() -> assertFalse(elements.hold(KEY).hasKeptSince(1)));
   }
@@ -197,23 +192,21 @@ class WholePacksTest {
   }
 
   private ElementState check() {
-    turn(
-        () ->
-            elements
-                .answers(new FakeFreshness())
-                .onMessage(PEER, new ReadMessages.CheckElements(1, 0, 1, KEY)));
+    turn(() ->
+        elements
+            .answers(new FakeFreshness())
+            .onMessage(PEER, new ReadMessages.CheckElements(1, 0, 1, KEY)));
     return ((ReadMessages.ElementsChecked) sent.remove(0)).state();
   }
 
   /** Opens the key and builds its tree. */
   private long indexDigest() {
     long[] digest = new long[1];
-    turn(
-        () -> {
-          LocalElements.Held held = elements.hold(KEY);
-          digest[0] = held.index().tree().digest();
-          held.release();
-        });
+    turn(() -> {
+      LocalElements.Held held = elements.hold(KEY);
+      digest[0] = held.index().tree().digest();
+      held.release();
+    });
     return digest[0];
   }
 

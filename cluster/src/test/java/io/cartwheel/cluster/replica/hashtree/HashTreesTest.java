@@ -93,20 +93,19 @@ class HashTreesTest {
 
   private static void change(OneShard shard, Key key, SplittableRandom random) {
     int kind = random.nextInt(5);
-    shard.loop.execute(
-        () ->
-            shard.rows.update(
-                List.of(key),
-                rows ->
-                    List.of(
-                        switch (kind) {
-                          case 0 -> shard.overwritten(rows.get(0), null);
-                          case 1 -> rows.get(0).merge(shard.foreign("x"));
-                          case 2 -> StoredRow.ABSENT;
-                          default -> shard.overwritten(rows.get(0), "v");
-                        }),
-                Durability.BUFFERED,
-                () -> {}));
+    shard.loop.execute(() ->
+        shard.rows.update(
+            List.of(key),
+            rows ->
+                List.of(
+                    switch (kind) {
+                      case 0 -> shard.overwritten(rows.get(0), null);
+                      case 1 -> rows.get(0).merge(shard.foreign("x"));
+                      case 2 -> StoredRow.ABSENT;
+                      default -> shard.overwritten(rows.get(0), "v");
+                    }),
+            Durability.BUFFERED,
+            () -> {}));
     if (random.nextInt(3) == 0) {
       shard.time.settle();
     }

@@ -127,13 +127,12 @@ class ColdVersionsTest {
     Row concurrent = new OneShard(2).overwritten(StoredRow.ABSENT, "concurrent").row();
     Row theirs = ours.withEach(Sibling::stripped).merge(concurrent);
 
-    shard.loop.execute(
-        () ->
-            new PeerUpdates(rows)
-                .tryMerge(
-                    List.of(new KeyedRow(KEY, theirs)),
-                    stored -> List.of(stored.get(0).merge(theirs)),
-                    () -> log.add("stored")));
+    shard.loop.execute(() ->
+        new PeerUpdates(rows)
+            .tryMerge(
+                List.of(new KeyedRow(KEY, theirs)),
+                stored -> List.of(stored.get(0).merge(theirs)),
+                () -> log.add("stored")));
     shard.time.advanceMillis(10);
 
     assertEquals(List.of("stored"), log);
@@ -144,11 +143,10 @@ class ColdVersionsTest {
   /** Whoever came first must be served first. */
   @Test
   void rowThatSomethingWaitsFor_isNotOverwrittenMeanwhile() {
-    shard.loop.execute(
-        () -> {
-          rows.read(KEY, row -> log.add("read"));
-          assertEquals(null, rows.lookup().latestVersions(KEY));
-        });
+    shard.loop.execute(() -> {
+      rows.read(KEY, row -> log.add("read"));
+      assertEquals(null, rows.lookup().latestVersions(KEY));
+    });
     shard.time.advanceMillis(10);
     assertEquals(List.of("read"), log);
   }

@@ -38,12 +38,11 @@ class LocalReadTest {
   void stagedRow_isNotSeenBeforeItIsCommitted() {
     write("k", "1");
     shard.time.settle();
-    shard.loop.execute(
-        () -> {
-          write("k", "2");
-          shard.loop.atTurnEnd(Phase.SEND, () -> look("staged", "k"));
-          shard.loop.atTurnEnd(Phase.RELEASE, () -> look("committed", "k"));
-        });
+    shard.loop.execute(() -> {
+      write("k", "2");
+      shard.loop.atTurnEnd(Phase.SEND, () -> look("staged", "k"));
+      shard.loop.atTurnEnd(Phase.RELEASE, () -> look("committed", "k"));
+    });
     shard.time.settle();
 
     assertEquals(List.of("staged null", "committed 2", "stored 2"), seen.subList(1, 4));
@@ -54,12 +53,11 @@ class LocalReadTest {
     write("old", "1");
     shard.time.settle();
     seen.clear();
-    shard.loop.execute(
-        () -> {
-          write("always:k", "2");
-          shard.loop.atTurnEnd(Phase.FLUSH, () -> look("committed", "always:k"));
-          shard.loop.atTurnEnd(Phase.FLUSH, () -> look("older", "old"));
-        });
+    shard.loop.execute(() -> {
+      write("always:k", "2");
+      shard.loop.atTurnEnd(Phase.FLUSH, () -> look("committed", "always:k"));
+      shard.loop.atTurnEnd(Phase.FLUSH, () -> look("older", "old"));
+    });
     shard.time.advanceMillis(SYNC_MILLIS);
 
     assertEquals(List.of("committed null", "older 1", "stored 2"), seen);

@@ -149,15 +149,14 @@ class RowBudgetTest {
     }
     replies.clear();
     mostLoaded = 0;
-    shard.loop.execute(
-        () -> {
-          for (int i = 0; i < 5; i++) {
-            Key key = key("k" + i);
-            replica.onMessage(PEER, new ReadRow(1, partition(key), 1, key, false));
-          }
-          // Meanwhile all are read.
-          shard.loop.hold(50_000_000);
-        });
+    shard.loop.execute(() -> {
+      for (int i = 0; i < 5; i++) {
+        Key key = key("k" + i);
+        replica.onMessage(PEER, new ReadRow(1, partition(key), 1, key, false));
+      }
+      // Meanwhile all are read.
+      shard.loop.hold(50_000_000);
+    });
     shard.time.advanceMillis(1_000);
     assertEquals(5, count(RowRead.class));
     assertTrue(

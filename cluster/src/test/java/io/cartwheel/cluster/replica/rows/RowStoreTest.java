@@ -40,12 +40,11 @@ class RowStoreTest {
 
   @Test
   void update_manyInOneTurnAreOneBatch() {
-    shard.loop.execute(
-        () -> {
-          for (int i = 0; i < 100; i++) {
-            write("k" + i, "v" + i);
-          }
-        });
+    shard.loop.execute(() -> {
+      for (int i = 0; i < 100; i++) {
+        write("k" + i, "v" + i);
+      }
+    });
     shard.time.settle();
 
     assertEquals(List.of(new Written(100, Durability.BUFFERED)), engine.writes);
@@ -56,17 +55,16 @@ class RowStoreTest {
 
   @Test
   void update_acknowledgesInReleaseAfterTheCommit() {
-    shard.loop.execute(
-        () -> {
-          shard.loop.atTurnEnd(Phase.SEND, () -> log.add("send, writes " + engine.writes.size()));
-          rows.update(
-              List.of(key("k")),
-              before -> List.of(shard.overwritten(before.get(0), "v")),
-              Durability.BUFFERED,
-              () -> log.add("stored, writes " + engine.writes.size()));
-          shard.loop.atTurnEnd(Phase.FLUSH, () -> log.add("flush"));
-          log.add("task");
-        });
+    shard.loop.execute(() -> {
+      shard.loop.atTurnEnd(Phase.SEND, () -> log.add("send, writes " + engine.writes.size()));
+      rows.update(
+          List.of(key("k")),
+          before -> List.of(shard.overwritten(before.get(0), "v")),
+          Durability.BUFFERED,
+          () -> log.add("stored, writes " + engine.writes.size()));
+      shard.loop.atTurnEnd(Phase.FLUSH, () -> log.add("flush"));
+      log.add("task");
+    });
     shard.time.settle();
 
     assertEquals(List.of("task", "send, writes 0", "stored, writes 1", "flush"), log);
@@ -74,17 +72,16 @@ class RowStoreTest {
 
   @Test
   void update_fromAnAcknowledgementIsCommittedBeforeItIsAcknowledged() {
-    shard.loop.execute(
-        () ->
-            rows.update(
-                List.of(key("a")),
-                before -> List.of(shard.overwritten(before.get(0), "1")),
-                Durability.BUFFERED,
-                () -> {
-                  unchanged("a", Durability.BUFFERED);
-                  write("b", "2");
-                  log.add("writes " + engine.writes.size());
-                }));
+    shard.loop.execute(() ->
+        rows.update(
+            List.of(key("a")),
+            before -> List.of(shard.overwritten(before.get(0), "1")),
+            Durability.BUFFERED,
+            () -> {
+              unchanged("a", Durability.BUFFERED);
+              write("b", "2");
+              log.add("writes " + engine.writes.size());
+            }));
     shard.time.settle();
 
     assertEquals(List.of("writes 1", "stored a", "stored b"), log);
@@ -93,12 +90,11 @@ class RowStoreTest {
 
   @Test
   void update_ofOneRowTwiceInATurnIsWrittenOnceWithTheLastValue() {
-    shard.loop.execute(
-        () -> {
-          write("k", "1");
-          write("k", "2");
-          rows.read(key("k"), row -> log.add("read " + text(row)));
-        });
+    shard.loop.execute(() -> {
+      write("k", "1");
+      write("k", "2");
+      rows.read(key("k"), row -> log.add("read " + text(row)));
+    });
     shard.time.settle();
 
     assertEquals(List.of(new Written(1, Durability.BUFFERED)), engine.writes);
@@ -120,13 +116,11 @@ class RowStoreTest {
   void update_toAnEqualRowWritesNothing() {
     shard.loop.execute(() -> write("k", "v"));
     shard.time.settle();
-    shard.loop.execute(
-        () ->
-            shard.tryUpdate(
-                key("k"),
-                row ->
-                    new StoredRow(new Row(row.row().context(), row.row().siblings()), row.mint()),
-                () -> log.add("again")));
+    shard.loop.execute(() ->
+        shard.tryUpdate(
+            key("k"),
+            row -> new StoredRow(new Row(row.row().context(), row.row().siblings()), row.mint()),
+            () -> log.add("again")));
     shard.time.settle();
 
     assertEquals(List.of("stored k", "again"), log);
@@ -149,13 +143,12 @@ class RowStoreTest {
 
   @Test
   void update_waitsForTheDiskIfAnotherOfItsTurnMust() {
-    shard.loop.execute(
-        () -> {
-          write("a", "1");
-          shard.tryUpdate(
-              key("always:b"), row -> shard.overwritten(row, "2"), () -> log.add("stored b"));
-          write("c", "3");
-        });
+    shard.loop.execute(() -> {
+      write("a", "1");
+      shard.tryUpdate(
+          key("always:b"), row -> shard.overwritten(row, "2"), () -> log.add("stored b"));
+      write("c", "3");
+    });
     shard.time.settle();
     assertEquals(List.of(), log);
     shard.time.advanceMillis(SYNC_MILLIS);
@@ -169,18 +162,16 @@ class RowStoreTest {
 
   @Test
   void whileTheDiskSyncs_theLoopGoesOnAndNobodySeesWhatIsNotThereYet() {
-    shard.loop.execute(
-        () ->
-            shard.tryUpdate(
-                key("always:a"), row -> shard.overwritten(row, "1"), () -> log.add("stored a")));
+    shard.loop.execute(() ->
+        shard.tryUpdate(
+            key("always:a"), row -> shard.overwritten(row, "1"), () -> log.add("stored a")));
     shard.time.settle();
-    shard.loop.execute(
-        () -> {
-          rows.read(
-              key("always:a"),
-              row -> rows.whenCommitted(key("always:a"), () -> log.add("a=" + text(row))));
-          write("b", "2");
-        });
+    shard.loop.execute(() -> {
+      rows.read(
+          key("always:a"),
+          row -> rows.whenCommitted(key("always:a"), () -> log.add("a=" + text(row))));
+      write("b", "2");
+    });
     shard.time.settle();
     assertEquals(List.of("stored b"), log);
 
@@ -191,20 +182,17 @@ class RowStoreTest {
   @Test
   void rowThatChangesAgainWhileItIsSynced_isStillNotSeen() {
     Key row = key("always:a");
-    shard.loop.execute(
-        () ->
-            shard.tryUpdate(
-                row, before -> shard.overwritten(before, "1"), () -> log.add("stored")));
+    shard.loop.execute(() ->
+        shard.tryUpdate(row, before -> shard.overwritten(before, "1"), () -> log.add("stored")));
     shard.time.settle();
-    shard.loop.execute(
-        () -> {
-          rows.update(
-              List.of(row),
-              before -> List.of(shard.overwritten(before.get(0), "2")),
-              Durability.BUFFERED,
-              () -> log.add("changed"));
-          rows.whenCommitted(row, () -> log.add("seen"));
-        });
+    shard.loop.execute(() -> {
+      rows.update(
+          List.of(row),
+          before -> List.of(shard.overwritten(before.get(0), "2")),
+          Durability.BUFFERED,
+          () -> log.add("changed"));
+      rows.whenCommitted(row, () -> log.add("seen"));
+    });
     shard.time.settle();
     assertEquals(List.of(), log);
     shard.time.advanceMillis(2 * SYNC_MILLIS);
@@ -213,11 +201,10 @@ class RowStoreTest {
 
   @Test
   void rowThatWasSyncedByTheWay_isNotSyncedForEver() {
-    shard.loop.execute(
-        () -> {
-          shard.tryUpdate(key("always:a"), row -> shard.overwritten(row, "1"), () -> {});
-          write("hot", "0");
-        });
+    shard.loop.execute(() -> {
+      shard.tryUpdate(key("always:a"), row -> shard.overwritten(row, "1"), () -> {});
+      write("hot", "0");
+    });
     for (int i = 0; i < 100; i++) {
       shard.time.advanceMillis(1);
       shard.loop.execute(() -> write("hot", "1"));
@@ -242,9 +229,8 @@ class RowStoreTest {
   void turnsThatEndWhileTheDiskSyncs_shareTheNextSync() {
     for (int i = 0; i < 5; i++) {
       String name = "always:" + i;
-      shard.loop.execute(
-          () ->
-              shard.tryUpdate(key(name), row -> shard.overwritten(row, "v"), () -> log.add(name)));
+      shard.loop.execute(() ->
+          shard.tryUpdate(key(name), row -> shard.overwritten(row, "v"), () -> log.add(name)));
       shard.time.settle();
     }
     shard.time.advanceMillis(2 * SYNC_MILLIS);
@@ -269,32 +255,29 @@ class RowStoreTest {
     Row cut = shard.foreign("cut");
     OneShard limited = new OneShard(2, new FakeEngine(), row -> cut);
     List<String> seen = new ArrayList<>();
-    limited.loop.execute(
-        () -> {
-          limited.tryUpdate(
-              key("k"), row -> limited.overwritten(row, "whole"), () -> seen.add("stored"));
-          limited.rows.read(key("k"), row -> seen.add(text(row)));
-        });
+    limited.loop.execute(() -> {
+      limited.tryUpdate(
+          key("k"), row -> limited.overwritten(row, "whole"), () -> seen.add("stored"));
+      limited.rows.read(key("k"), row -> seen.add(text(row)));
+    });
     limited.time.settle();
 
     assertEquals(List.of("cut", "stored"), seen);
     assertEquals("cut", text(limited.onDisk(key("k"))));
-    limited.loop.execute(
-        () ->
-            limited.tryUpdate(
-                key("k"), row -> limited.overwritten(row, "again"), () -> seen.add("stored")));
+    limited.loop.execute(() ->
+        limited.tryUpdate(
+            key("k"), row -> limited.overwritten(row, "again"), () -> seen.add("stored")));
     limited.time.settle();
     assertEquals(2, limited.engine.writes.size(), "the mint has moved, so the row is written");
   }
 
   @Test
   void whenCommitted_waitsForTheCommitOfThisRowOnly() {
-    shard.loop.execute(
-        () -> {
-          write("a", "1");
-          rows.whenCommitted(key("a"), () -> log.add("a, writes " + engine.writes.size()));
-          rows.whenCommitted(key("b"), () -> log.add("b, writes " + engine.writes.size()));
-        });
+    shard.loop.execute(() -> {
+      write("a", "1");
+      rows.whenCommitted(key("a"), () -> log.add("a, writes " + engine.writes.size()));
+      rows.whenCommitted(key("b"), () -> log.add("b, writes " + engine.writes.size()));
+    });
     shard.time.settle();
 
     assertEquals(List.of("b, writes 0", "stored a", "a, writes 1"), log);
@@ -357,16 +340,15 @@ class RowStoreTest {
   void tryRead_isRefusedWhereTooManyWaitForColdRows() {
     Key cold = key("cold");
     shard.evict(cold);
-    shard.loop.execute(
-        () -> {
-          for (int i = 0; i < OneShard.MAX_WAITING; i++) {
-            assertTrue(rows.tryRead(cold, row -> log.add("read")));
-          }
-          assertFalse(rows.tryRead(cold, row -> log.add("refused")));
-          assertFalse(shard.tryUpdate(cold, row -> row, () -> log.add("refused")));
-          assertTrue(rows.tryRead(key("warm"), row -> log.add("warm")));
-          rows.read(cold, row -> log.add("own"));
-        });
+    shard.loop.execute(() -> {
+      for (int i = 0; i < OneShard.MAX_WAITING; i++) {
+        assertTrue(rows.tryRead(cold, row -> log.add("read")));
+      }
+      assertFalse(rows.tryRead(cold, row -> log.add("refused")));
+      assertFalse(shard.tryUpdate(cold, row -> row, () -> log.add("refused")));
+      assertTrue(rows.tryRead(key("warm"), row -> log.add("warm")));
+      rows.read(cold, row -> log.add("own"));
+    });
     shard.time.settle();
     assertEquals(List.of("warm"), log);
     assertEquals(5, shard.metrics.counter("storage.waiting").getCount());

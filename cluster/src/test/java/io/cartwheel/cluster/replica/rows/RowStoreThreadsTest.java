@@ -118,14 +118,13 @@ class RowStoreThreadsTest {
           String mark = mark(round, i);
           loops
               .loop(shard)
-              .execute(
-                  () ->
-                      rows.get(shard)
-                          .update(
-                              List.of(key),
-                              row -> List.of(append(minters.get(shard), row.get(0), mark, hybrid)),
-                              Durability.BUFFERED,
-                              stored::countDown));
+              .execute(() ->
+                  rows.get(shard)
+                      .update(
+                          List.of(key),
+                          row -> List.of(append(minters.get(shard), row.get(0), mark, hybrid)),
+                          Durability.BUFFERED,
+                          stored::countDown));
         }
       }
       assertTrue(stored.await(30, TimeUnit.SECONDS), "left: " + stored.getCount());

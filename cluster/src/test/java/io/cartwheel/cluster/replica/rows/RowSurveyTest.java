@@ -34,10 +34,9 @@ class RowSurveyTest {
 
   private void storeRow() {
     AtomicBoolean isStored = new AtomicBoolean();
-    shard.loop.execute(
-        () ->
-            shard.tryUpdate(
-                OneShard.key("k"), row -> shard.overwritten(row, "v"), () -> isStored.set(true)));
+    shard.loop.execute(() ->
+        shard.tryUpdate(
+            OneShard.key("k"), row -> shard.overwritten(row, "v"), () -> isStored.set(true)));
     assertTrue(time.runUntil(isStored::get, 10_000));
   }
 

@@ -49,18 +49,16 @@ class RowWalkTest {
   @Test
   void onlyWhatIsWanted_isFound_asItIsCommitted() {
     put("a", "v");
-    shard.loop.execute(
-        () -> {
-          shard.tryUpdate(
-              key("b"), row -> shard.overwritten(row, null, Sibling.NO_EXPIRY), () -> {});
-          walk.slice(
-              0,
-              1,
-              null,
-              new RowWalk.Limits(10, 1 << 20),
-              row -> row.row().siblings().get(0).value() == null,
-              slices::add);
-        });
+    shard.loop.execute(() -> {
+      shard.tryUpdate(key("b"), row -> shard.overwritten(row, null, Sibling.NO_EXPIRY), () -> {});
+      walk.slice(
+          0,
+          1,
+          null,
+          new RowWalk.Limits(10, 1 << 20),
+          row -> row.row().siblings().get(0).value() == null,
+          slices::add);
+    });
     shard.time.advanceMillis(50);
 
     assertEquals(1, slices.get(0).found().size());

@@ -208,46 +208,42 @@ class StalledEngineTest {
   }
 
   private void write(String name, String value) {
-    shard.loop.execute(
-        () ->
-            rows.update(
-                List.of(key(name)),
-                before -> List.of(shard.overwritten(before.get(0), value)),
-                Durability.BUFFERED,
-                () -> log.add("stored " + name)));
+    shard.loop.execute(() ->
+        rows.update(
+            List.of(key(name)),
+            before -> List.of(shard.overwritten(before.get(0), value)),
+            Durability.BUFFERED,
+            () -> log.add("stored " + name)));
     shard.time.settle();
   }
 
   private void append(String name, int digit) {
-    shard.loop.execute(
-        () ->
-            rows.update(
-                List.of(key(name)),
-                before -> List.of(shard.overwritten(before.get(0), text(before.get(0)) + digit)),
-                Durability.BUFFERED,
-                () -> log.add("at " + digit)));
+    shard.loop.execute(() ->
+        rows.update(
+            List.of(key(name)),
+            before -> List.of(shard.overwritten(before.get(0), text(before.get(0)) + digit)),
+            Durability.BUFFERED,
+            () -> log.add("at " + digit)));
     shard.time.settle();
   }
 
   private boolean tryWrite(String name) {
     boolean[] accepted = {false};
-    shard.loop.execute(
-        () ->
-            accepted[0] =
-                shard.tryUpdate(
-                    key(name),
-                    before -> shard.overwritten(before, "v"),
-                    () -> log.add("stored " + name)));
+    shard.loop.execute(() ->
+        accepted[0] =
+            shard.tryUpdate(
+                key(name),
+                before -> shard.overwritten(before, "v"),
+                () -> log.add("stored " + name)));
     shard.time.settle();
     return accepted[0];
   }
 
   private void readCommitted(String name) {
-    shard.loop.execute(
-        () ->
-            rows.read(
-                key(name),
-                row -> rows.whenCommitted(key(name), () -> log.add(name + "=" + text(row)))));
+    shard.loop.execute(() ->
+        rows.read(
+            key(name),
+            row -> rows.whenCommitted(key(name), () -> log.add(name + "=" + text(row)))));
     shard.time.settle();
   }
 }

@@ -40,14 +40,12 @@ class StoredIdsTest {
   }
 
   private static void change(OneShard shard, Key key, boolean toDelete) {
-    shard.loop.execute(
-        () ->
-            shard.rows.update(
-                List.of(key),
-                rows ->
-                    List.of(toDelete ? StoredRow.ABSENT : shard.overwritten(rows.get(0), "value")),
-                Durability.BUFFERED,
-                () -> {}));
+    shard.loop.execute(() ->
+        shard.rows.update(
+            List.of(key),
+            rows -> List.of(toDelete ? StoredRow.ABSENT : shard.overwritten(rows.get(0), "value")),
+            Durability.BUFFERED,
+            () -> {}));
   }
 
   /** Also while partitions are surveyed, for the first time and again. */

@@ -40,11 +40,10 @@ class StoredIndexesTest {
 
   @Test
   void indexWrittenDuringAScan_isKept() {
-    run(
-        () -> {
-          indexes.scan();
-          indexes.onWritten(KEY);
-        });
+    run(() -> {
+      indexes.scan();
+      indexes.onWritten(KEY);
+    });
 
     assertTrue(indexes.mayHave(KEY));
   }

@@ -38,15 +38,14 @@ class LargeReadsTest {
 
   @Test
   void secondLargeRecord_waitsUntilTheFirstReaderMovesOn_andIsReadAgain() {
-    limited.execute(
-        () -> {
-          reads.read(() -> large);
-          CompletableFuture<byte[]> waiting = readElsewhere(large);
-          assertSame(small, readElsewhere(small).join());
-          assertFalse(waiting.isDone());
-          reads.read(() -> small);
-          assertSame(large, waiting.join());
-        });
+    limited.execute(() -> {
+      reads.read(() -> large);
+      CompletableFuture<byte[]> waiting = readElsewhere(large);
+      assertSame(small, readElsewhere(small).join());
+      assertFalse(waiting.isDone());
+      reads.read(() -> small);
+      assertSame(large, waiting.join());
+    });
 
     assertEquals(3, timesRead.get());
   }
@@ -56,11 +55,10 @@ class LargeReadsTest {
     assertThrows(
         IllegalStateException.class,
         () ->
-            limited.execute(
-                () -> {
-                  reads.read(() -> large);
-                  throw new IllegalStateException();
-                }));
+            limited.execute(() -> {
+              reads.read(() -> large);
+              throw new IllegalStateException();
+            }));
     assertSame(large, readElsewhere(large).join());
 
     reads.read(() -> large);

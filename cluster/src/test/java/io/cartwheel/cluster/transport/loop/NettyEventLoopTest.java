@@ -54,12 +54,11 @@ class NettyEventLoopTest {
   private static void await(NettyEventLoop loop, Runnable onLoop) throws Exception {
     CompletableFuture<Void> done = new CompletableFuture<>();
     loop.netty()
-        .execute(
-            () -> {
-              onLoop.run();
-              // A timer comes after the end of this turn, and of one that follows at once.
-              loop.netty().schedule(() -> done.complete(null), 5, TimeUnit.MILLISECONDS);
-            });
+        .execute(() -> {
+          onLoop.run();
+          // A timer comes after the end of this turn, and of one that follows at once.
+          loop.netty().schedule(() -> done.complete(null), 5, TimeUnit.MILLISECONDS);
+        });
     done.get(5, TimeUnit.SECONDS);
   }
 
@@ -92,26 +91,25 @@ class NettyEventLoopTest {
     CountDownLatch sent = new CountDownLatch(1);
     CompletableFuture<Void> timed = new CompletableFuture<>();
     Channel listening =
-        listen(
-            text -> {
-              order.add(text);
-              greeted.countDown();
-              if (text.equals("first")) {
-                loop.schedule(
-                    1,
-                    () -> {
-                      order.add("timer");
-                      timed.complete(null);
-                    });
-                begun.countDown();
-                // Held up while it reads, and for longer than the timer wanted.
-                waitFor(sent);
-                long since = System.nanoTime();
-                while (System.nanoTime() - since < 20_000_000) {
-                  Thread.onSpinWait();
-                }
-              }
-            });
+        listen(text -> {
+          order.add(text);
+          greeted.countDown();
+          if (text.equals("first")) {
+            loop.schedule(
+                1,
+                () -> {
+                  order.add("timer");
+                  timed.complete(null);
+                });
+            begun.countDown();
+            // Held up while it reads, and for longer than the timer wanted.
+            waitFor(sent);
+            long since = System.nanoTime();
+            while (System.nanoTime() - since < 20_000_000) {
+              Thread.onSpinWait();
+            }
+          }
+        });
     InetSocketAddress address = (InetSocketAddress) listening.localAddress();
     try (Socket one = new Socket(address.getAddress(), address.getPort());
         Socket two = new Socket(address.getAddress(), address.getPort())) {
@@ -297,11 +295,10 @@ class NettyEventLoopTest {
       // While the loop is busy all of them write.
       CountDownLatch busy = new CountDownLatch(1);
       CountDownLatch written = new CountDownLatch(1);
-      loop.execute(
-          () -> {
-            busy.countDown();
-            awaitUnchecked(written);
-          });
+      loop.execute(() -> {
+        busy.countDown();
+        awaitUnchecked(written);
+      });
       assertTrue(busy.await(5, TimeUnit.SECONDS));
       for (Socket client : clients) {
         client.getOutputStream().write(1);
@@ -348,10 +345,9 @@ class NettyEventLoopTest {
   void error_inATaskIsReportedToo() throws Exception {
     NettyEventLoop loop = loop();
     AssertionError fault = new AssertionError("never");
-    loop.execute(
-        () -> {
-          throw fault;
-        });
+    loop.execute(() -> {
+      throw fault;
+    });
     await(loop, () -> {});
     assertSame(fault, broken.get());
   }
@@ -361,17 +357,16 @@ class NettyEventLoopTest {
     NettyEventLoop loop = loop();
     List<String> order = Collections.synchronizedList(new ArrayList<>());
     CountDownLatch done = new CountDownLatch(1);
-    loop.execute(
-        () -> {
-          EventLoop.Timer cancelled = loop.schedule(5, () -> order.add("cancelled"));
-          loop.schedule(
-              10,
-              () -> {
-                order.add("ran");
-                loop.schedule(20, done::countDown);
-              });
-          cancelled.cancel();
-        });
+    loop.execute(() -> {
+      EventLoop.Timer cancelled = loop.schedule(5, () -> order.add("cancelled"));
+      loop.schedule(
+          10,
+          () -> {
+            order.add("ran");
+            loop.schedule(20, done::countDown);
+          });
+      cancelled.cancel();
+    });
     assertTrue(done.await(5, TimeUnit.SECONDS));
     assertEquals(List.of("ran"), List.copyOf(order));
   }

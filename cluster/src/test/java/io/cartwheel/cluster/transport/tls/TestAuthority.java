@@ -36,20 +36,18 @@ public final class TestAuthority {
 
   public X509Bundle expired() {
     Instant yesterday = Instant.now().minus(Duration.ofDays(1));
-    return issue(
-        node ->
-            node.addSanIpAddress("127.0.0.1")
-                .notBefore(yesterday.minusSeconds(60))
-                .notAfter(yesterday));
+    return issue(node ->
+        node.addSanIpAddress("127.0.0.1")
+            .notBefore(yesterday.minusSeconds(60))
+            .notAfter(yesterday));
   }
 
   public static X509Bundle selfSigned() {
-    return made(
-        () ->
-            builder("self")
-                .addSanIpAddress("127.0.0.1")
-                .setIsCertificateAuthority(true)
-                .buildSelfSigned());
+    return made(() ->
+        builder("self")
+            .addSanIpAddress("127.0.0.1")
+            .setIsCertificateAuthority(true)
+            .buildSelfSigned());
   }
 
   /** Presents this certificate, or none for null, and trusts this CA. */

@@ -59,9 +59,7 @@ public final class DirectReads {
     }
   }
 
-  /**
-   * By reflection, because the compiler warns of this class, and cannot be told not to.
-   */
+  /** By reflection, because the compiler warns of this class, and cannot be told not to. */
   private static OpenOption directOption() {
     try {
       return (OpenOption)

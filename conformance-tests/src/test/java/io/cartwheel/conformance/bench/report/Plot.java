@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.IntStream;
-import org.knowm.xchart.ChartEncoder;
 import org.knowm.xchart.CategoryChart;
+import org.knowm.xchart.ChartEncoder;
 import org.knowm.xchart.XYChart;
 import org.knowm.xchart.internal.chartpart.Chart;
 import org.knowm.xchart.style.AxesChartStyler;
@@ -40,12 +40,11 @@ public final class Plot {
   public static Plot bars(String title, List<String> groups, Map<String, List<Double>> series) {
     CategoryChart chart = new CategoryChart(WIDTH, HEIGHT);
     chart.getStyler().setYAxisMin(0.0);
-    series.forEach(
-        (name, values) -> {
-          if (values.stream().anyMatch(Plot::isDrawn)) {
-            chart.addSeries(name, groups, values.stream().map(y -> isDrawn(y) ? y : 0).toList());
-          }
-        });
+    series.forEach((name, values) -> {
+      if (values.stream().anyMatch(Plot::isDrawn)) {
+        chart.addSeries(name, groups, values.stream().map(y -> isDrawn(y) ? y : 0).toList());
+      }
+    });
     return new Plot(title, chart);
   }
 
@@ -70,25 +69,23 @@ public final class Plot {
     chart.setXAxisTitle("minutes");
     chart.setYAxisTitle("share of the median");
     Map<String, List<Double>> shares = new LinkedHashMap<>();
-    series.forEach(
-        (name, values) -> {
-          double median = values.stream().sorted().toList().get(values.size() / 2);
-          shares.put(
-              name + ": " + Figure.tenths(median), values.stream().map(y -> y / median).toList());
-        });
+    series.forEach((name, values) -> {
+      double median = values.stream().sorted().toList().get(values.size() / 2);
+      shares.put(
+          name + ": " + Figure.tenths(median), values.stream().map(y -> y / median).toList());
+    });
     return withLines(title, chart, stepMinutes, shares);
   }
 
   private static Plot withLines(
       String title, XYChart chart, double step, Map<String, List<Double>> series) {
-    series.forEach(
-        (name, values) -> {
-          if (values.stream().anyMatch(Plot::isDrawn)) {
-            double[] xs = IntStream.range(0, values.size()).mapToDouble(i -> i * step).toArray();
-            double[] ys = values.stream().mapToDouble(y -> isDrawn(y) ? y : Double.NaN).toArray();
-            chart.addSeries(name, xs, ys).setMarker(SeriesMarkers.NONE);
-          }
-        });
+    series.forEach((name, values) -> {
+      if (values.stream().anyMatch(Plot::isDrawn)) {
+        double[] xs = IntStream.range(0, values.size()).mapToDouble(i -> i * step).toArray();
+        double[] ys = values.stream().mapToDouble(y -> isDrawn(y) ? y : Double.NaN).toArray();
+        chart.addSeries(name, xs, ys).setMarker(SeriesMarkers.NONE);
+      }
+    });
     return new Plot(title, chart);
   }
 

@@ -183,11 +183,10 @@ public final class Launcher {
     NODE.matcher(Files.readString(printed))
         .results()
         .sorted(Comparator.comparing(node -> Integer.valueOf(node.group(1))))
-        .forEach(
-            node -> {
-              ports.add(Integer.valueOf(node.group(1)));
-              nodes.add(ProcessHandle.of(Long.parseLong(node.group(2))).orElseThrow());
-            });
+        .forEach(node -> {
+          ports.add(Integer.valueOf(node.group(1)));
+          nodes.add(ProcessHandle.of(Long.parseLong(node.group(2))).orElseThrow());
+        });
     return new Servers(ports, nodes, directory, () -> startup.end(local, directory));
   }
 

@@ -97,10 +97,9 @@ public final class OperatedCluster implements AutoCloseable {
   /** Returns once all members are in sync, and any of them could be stopped. */
   public void awaitWhole() throws IOException {
     for (int port : memberPorts()) {
-      await(
-          () ->
-              Console.ask(port, "RING OKTOSTOP").startsWith("+OK")
-                  && Console.info(port, "ring", "ring_partitions_not_current") == 0);
+      await(() ->
+          Console.ask(port, "RING OKTOSTOP").startsWith("+OK")
+              && Console.info(port, "ring", "ring_partitions_not_current") == 0);
     }
   }
 

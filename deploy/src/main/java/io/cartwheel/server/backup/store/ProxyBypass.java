@@ -30,12 +30,11 @@ record ProxyBypass(String host, int prefixBits, int port) {
     return Stream.of(text.split("[,\\s]+"))
         .map(ENTRY::matcher)
         .filter(Matcher::matches)
-        .map(
-            entry ->
-                new ProxyBypass(
-                    normalized(entry.group("host")),
-                    number(entry.group("bits")),
-                    number(entry.group("port"))))
+        .map(entry ->
+            new ProxyBypass(
+                normalized(entry.group("host")),
+                number(entry.group("bits")),
+                number(entry.group("port"))))
         .toList();
   }
 

@@ -36,13 +36,10 @@ public final class KeyCounts {
         .distinct()
         .sorted()
         .filter(database -> !Objects.equals(source.get(database), target.get(database)))
-        .map(
-            database ->
-                "database %d has %d at the source and %d at the target"
-                    .formatted(
-                        database,
-                        source.getOrDefault(database, 0L),
-                        target.getOrDefault(database, 0L)))
+        .map(database ->
+            "database %d has %d at the source and %d at the target"
+                .formatted(
+                    database, source.getOrDefault(database, 0L), target.getOrDefault(database, 0L)))
         .toList();
   }
 

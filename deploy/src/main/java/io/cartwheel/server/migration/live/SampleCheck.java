@@ -182,9 +182,8 @@ public final class SampleCheck {
             choose(
                     listed.stream()
                         .filter(isSpared.negate())
-                        .filter(
-                            key ->
-                                !sampled.contains(key) && (deletesExtra || copied.mayContain(key)))
+                        .filter(key ->
+                            !sampled.contains(key) && (deletesExtra || copied.mayContain(key)))
                         .toList())
                 .toList();
         fromTarget.addAll(keys);
@@ -360,12 +359,11 @@ public final class SampleCheck {
     /** Clients' deletions explain single missing keys, but not an empty cluster. */
     private void reportLossOfSample() {
       Map<KeyName, ValueKind> missing = new LinkedHashMap<>();
-      suspects.forEach(
-          (key, found) -> {
-            if (!found.target.exists() && copied.mayContain(key)) {
-              missing.put(key, ValueKind.named(found.source.type()));
-            }
-          });
+      suspects.forEach((key, found) -> {
+        if (!found.target.exists() && copied.mayContain(key)) {
+          missing.put(key, ValueKind.named(found.source.type()));
+        }
+      });
       List<KeyName> lost = loss.lostAmong(missing);
       if (!lost.isEmpty()) {
         String detail =
@@ -380,14 +378,13 @@ public final class SampleCheck {
     private void recheck(Set<KeyName> changing) throws IOException {
       Map<KeyName, Difference> latest = compare(suspects.keySet());
       suspects.keySet().retainAll(latest.keySet());
-      latest.forEach(
-          (key, found) -> {
-            Difference first = Objects.requireNonNull(suspects.get(key));
-            if (first.source.differenceTo(found.source, TOLERANCE_MILLIS) != null
-                || first.target.differenceTo(found.target, TOLERANCE_MILLIS) != null) {
-              changing.add(key);
-            }
-          });
+      latest.forEach((key, found) -> {
+        Difference first = Objects.requireNonNull(suspects.get(key));
+        if (first.source.differenceTo(found.source, TOLERANCE_MILLIS) != null
+            || first.target.differenceTo(found.target, TOLERANCE_MILLIS) != null) {
+          changing.add(key);
+        }
+      });
     }
 
     private void doubt(String why, BiPredicate<KeyName, Difference> applies) {

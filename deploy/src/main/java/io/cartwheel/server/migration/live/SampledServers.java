@@ -75,12 +75,11 @@ final class SampledServers {
     for (Shard master : masters.all()) {
       master
           .keyCounts()
-          .forEach(
-              (database, keys) -> {
-                if (keys > 0) {
-                  places.add(new Place(master, database));
-                }
-              });
+          .forEach((database, keys) -> {
+            if (keys > 0) {
+              places.add(new Place(master, database));
+            }
+          });
     }
     Map<ValueKind, List<KeyName>> listed = new EnumMap<>(ValueKind.class);
     for (Place place : places) {

@@ -59,16 +59,15 @@ public final class UnannouncedChanges implements KeptKeys {
     }
     fingerprints.put(name, INCOMPLETE);
     ValueDigest digest = new ValueDigest(0);
-    return key.withValue(
-        () -> {
-          Part part = key.value().next();
-          if (part == null) {
-            fingerprints.replace(name, digest.sum(Aspect.CONTENT) + digest.sum(Aspect.GROUPS));
-          } else if (!(part instanceof Part.Unsupported)) {
-            type.digest(part, digest);
-          }
-          return part;
-        });
+    return key.withValue(() -> {
+      Part part = key.value().next();
+      if (part == null) {
+        fingerprints.replace(name, digest.sum(Aspect.CONTENT) + digest.sum(Aspect.GROUPS));
+      } else if (!(part instanceof Part.Unsupported)) {
+        type.digest(part, digest);
+      }
+      return part;
+    });
   }
 
   /** Whether a cut-over by scan leaves the type alone, whatever the source's settings. */

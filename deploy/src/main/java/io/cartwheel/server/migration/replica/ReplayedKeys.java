@@ -30,10 +30,9 @@ final class ReplayedKeys {
   /** The type that a command writes, by which the final check samples its keys. */
   private static final Map<String, ValueKind> KINDS_BY_COMMAND =
       DataTypes.ALL.stream()
-          .flatMap(
-              type ->
-                  type.commands().stream()
-                      .map(spec -> Map.entry(spec.name().toUpperCase(Locale.ROOT), type.rdbKind())))
+          .flatMap(type ->
+              type.commands().stream()
+                  .map(spec -> Map.entry(spec.name().toUpperCase(Locale.ROOT), type.rdbKind())))
           .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
 
   private final CopiedKeys copied;

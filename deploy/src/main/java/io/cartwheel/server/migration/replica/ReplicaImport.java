@@ -272,11 +272,10 @@ public final class ReplicaImport {
 
   private boolean hasReachedGoals() {
     return imports.stream()
-        .allMatch(
-            one -> {
-              StreamOffset goal = goals.get(one);
-              StreamOffset settled = one.settled();
-              return goal != null && settled != null && settled.includes(goal);
-            });
+        .allMatch(one -> {
+          StreamOffset goal = goals.get(one);
+          StreamOffset settled = one.settled();
+          return goal != null && settled != null && settled.includes(goal);
+        });
   }
 }

@@ -232,14 +232,13 @@ public final class Report {
     if (!obstacles.isEmpty()) {
       summary.put("waiting", obstacle());
     }
-    sizes.forEach(
-        (kind, of) ->
-            status
-                .addLine()
-                .put("type", kind.text())
-                .put("keys", of.keys)
-                .put("bytes", of.bytes)
-                .put("largest", of.largestBytes));
+    sizes.forEach((kind, of) ->
+        status
+            .addLine()
+            .put("type", kind.text())
+            .put("keys", of.keys)
+            .put("bytes", of.bytes)
+            .put("largest", of.largestBytes));
     problems.forEach(
         (reason, count) -> status.addLine().put("reason", reason.text()).put("count", count));
     warnings.forEach(text -> status.addLine().put("warning", text));

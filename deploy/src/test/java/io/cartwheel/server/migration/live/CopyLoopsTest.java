@@ -27,13 +27,12 @@ class CopyLoopsTest {
       String info, String status, String sources, int warningCount) throws IOException {
     List<String> warnings = new ArrayList<>();
     try (FakeRedis node =
-            new FakeRedis(
-                words ->
-                    switch (words.get(0)) {
-                      case "INFO" -> "+" + info;
-                      case "RING" -> status;
-                      default -> "+OK";
-                    });
+            new FakeRedis(words ->
+                switch (words.get(0)) {
+                  case "INFO" -> "+" + info;
+                  case "RING" -> status;
+                  default -> "+OK";
+                });
         RedisConnection connection = RedisConnection.open(node.url())) {
       List<String> found =
           CopyLoops.importSources(connection, new Report(problem -> {}, warnings::add));

@@ -33,20 +33,19 @@ class ShardTest {
   private void readSet(IntUnaryOperator members) throws IOException {
     String member = "\r\n$" + 3 * MEGABYTE + "\r\n" + "x".repeat(3 * MEGABYTE);
     try (FakeRedis server =
-            new FakeRedis(
-                words ->
-                    switch (words.get(0)) {
-                      case "INFO" -> "+";
-                      case "TYPE" -> "+set";
-                      case "SCARD" -> ":5000";
-                      case "PEXPIRETIME" -> words.size() == 1 ? "-ERR arguments" : ":-1";
-                      case "SSCAN" -> {
-                        scans.add(words.get(2) + " " + words.get(4));
-                        int count = members.applyAsInt(Integer.parseInt(words.get(4)));
-                        yield "*2\r\n$1\r\n0\r\n*" + count + member.repeat(count);
-                      }
-                      default -> "+OK";
-                    });
+            new FakeRedis(words ->
+                switch (words.get(0)) {
+                  case "INFO" -> "+";
+                  case "TYPE" -> "+set";
+                  case "SCARD" -> ":5000";
+                  case "PEXPIRETIME" -> words.size() == 1 ? "-ERR arguments" : ":-1";
+                  case "SSCAN" -> {
+                    scans.add(words.get(2) + " " + words.get(4));
+                    int count = members.applyAsInt(Integer.parseInt(words.get(4)));
+                    yield "*2\r\n$1\r\n0\r\n*" + count + member.repeat(count);
+                  }
+                  default -> "+OK";
+                });
         Shard shard = Shard.open(server.url(), OPTIONS)) {
       Transfer transfer = new Transfer(new DryRunSink(1, report), report);
       shard.read(0, List.of(new byte[] {'k'}), key -> transfer.copy(key, OnConflict.KEEP));

@@ -33,16 +33,15 @@ class SpoolTest {
     try (Spool spool =
         new Spool(new SpoolSpace(directory, maxBytes, () -> hasDiskSpace), isFull::countDown)) {
       FutureTask<Void> writer =
-          new FutureTask<>(
-              () -> {
-                for (int at = 0; at < bytes.length; at += CHUNK) {
-                  if (at == 700) {
-                    spool.endSnapshot();
-                  }
-                  spool.write(Arrays.copyOfRange(bytes, at, at + CHUNK), CHUNK);
-                }
-                return null;
-              });
+          new FutureTask<>(() -> {
+            for (int at = 0; at < bytes.length; at += CHUNK) {
+              if (at == 700) {
+                spool.endSnapshot();
+              }
+              spool.write(Arrays.copyOfRange(bytes, at, at + CHUNK), CHUNK);
+            }
+            return null;
+          });
       new Thread(writer).start();
 
       isFull.await();

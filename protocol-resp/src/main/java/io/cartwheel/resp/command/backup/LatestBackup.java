@@ -46,10 +46,8 @@ public final class LatestBackup {
     }
     List<Change> put = List.of(new Change.Put(NAME, new ByteWriter().writeLong(millis).finish()));
     SystemDatabase system = node.system();
-    return new Plan.Task(
-        done ->
-            system.writeEvenInMinority(
-                contents -> put,
-                result -> done.accept(Failures.orReply(result, stored -> Reply.OK))));
+    return new Plan.Task(done ->
+        system.writeEvenInMinority(
+            contents -> put, result -> done.accept(Failures.orReply(result, stored -> Reply.OK))));
   }
 }

@@ -43,30 +43,28 @@ public final class RestorePage {
 
   static Plan placement(Call call) throws ReplyException {
     RestoreService service = service(call);
-    return new Plan.Local(
-        () -> {
-          // A move that begins after the check must change the fingerprint.
-          RestoreService.Placement placement = service.placement();
-          String obstacle = service.obstacle();
-          return obstacle != null
-              ? tryAgain(obstacle)
-              : new Reply.Array(
-                  List.of(
-                      Reply.bulk(Long.toString(placement.fingerprint())),
-                      Reply.bulk(placement.places()),
-                      Reply.integer(call.maxValueSizeBytes())));
-        });
+    return new Plan.Local(() -> {
+      // A move that begins after the check must change the fingerprint.
+      RestoreService.Placement placement = service.placement();
+      String obstacle = service.obstacle();
+      return obstacle != null
+          ? tryAgain(obstacle)
+          : new Reply.Array(
+              List.of(
+                  Reply.bulk(Long.toString(placement.fingerprint())),
+                  Reply.bulk(placement.places()),
+                  Reply.integer(call.maxValueSizeBytes())));
+    });
   }
 
   static Plan sync(Call call) throws ReplyException {
     RestoreService service = service(call);
     long fingerprint = Arguments.integer(call.arg(2));
     UnsyncedPages unsynced = call.client().unsyncedPages();
-    return new Plan.Task(
-        done -> {
-          unsynced.onSync();
-          service.sync(fingerprint, outcome -> done.accept(replyOr(outcome, Reply.OK)));
-        });
+    return new Plan.Task(done -> {
+      unsynced.onSync();
+      service.sync(fingerprint, outcome -> done.accept(replyOr(outcome, Reply.OK)));
+    });
   }
 
   /** Answers with a bit for each record, which is set if the key must be written by command. */
@@ -86,20 +84,19 @@ public final class RestorePage {
       throw new ReplyException(Reply.err("this is no page of a backup: " + e.getMessage()));
     }
     UnsyncedPages unsynced = call.client().unsyncedPages();
-    return new Plan.Task(
-        done ->
-            service.store(
-                step,
-                fingerprint,
-                write,
-                keys,
-                outcome -> {
-                  if (step == Step.CREATE) {
-                    unsynced.onCreated(keys);
-                  }
-                  left.or(outcome.left());
-                  done.accept(replyOr(outcome, Reply.bulk(left.toByteArray())));
-                }));
+    return new Plan.Task(done ->
+        service.store(
+            step,
+            fingerprint,
+            write,
+            keys,
+            outcome -> {
+              if (step == Step.CREATE) {
+                unsynced.onCreated(keys);
+              }
+              left.or(outcome.left());
+              done.accept(replyOr(outcome, Reply.bulk(left.toByteArray())));
+            }));
   }
 
   /**

@@ -161,14 +161,13 @@ public final class RestorerCommands {
     KeyPart text =
         new KeyPart(Sibling.STRING, true, true, Sibling.NO_EXPIRY, call.arg(textAt), List.of());
     Plan store = new LoadUpdate(text, false).on(ringKey);
-    return new Plan.Deferred(
-        next ->
-            OwnerSync.run(
-                call.services().ring(),
-                call.services().coordinator(),
-                isSynced ->
-                    call.client()
-                        .run(() -> next.accept(isSynced ? store : Plan.answering(NOT_SYNCED)))));
+    return new Plan.Deferred(next ->
+        OwnerSync.run(
+            call.services().ring(),
+            call.services().coordinator(),
+            isSynced ->
+                call.client()
+                    .run(() -> next.accept(isSynced ? store : Plan.answering(NOT_SYNCED)))));
   }
 
   private static Reply latest(Reading reading) {

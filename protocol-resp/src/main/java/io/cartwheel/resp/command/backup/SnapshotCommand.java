@@ -215,9 +215,8 @@ public final class SnapshotCommand {
    */
   private static Plan definitions(Call call) {
     Services services = call.services();
-    return new Plan.Task(
-        done ->
-            services.functions().refresh(failure -> done.accept(knownUnless(failure, services))));
+    return new Plan.Task(done ->
+        services.functions().refresh(failure -> done.accept(knownUnless(failure, services))));
   }
 
   /** Half of the members suffice, because they intersect every write quorum, a majority. */

@@ -53,12 +53,11 @@ public final class Commands {
   public static Catalogue forNode(ScriptThreads threads, Supplier<String> redisVersion) {
     List<Opcode> opcodes = opcodes();
     CommandTable table =
-        new CommandTable(
-            unfinished -> {
-              ScriptCommands scripts = new ScriptCommands(unfinished, threads, redisVersion);
-              opcodes.addAll(scripts.opcodes());
-              return specs(unfinished, scripts);
-            });
+        new CommandTable(unfinished -> {
+          ScriptCommands scripts = new ScriptCommands(unfinished, threads, redisVersion);
+          opcodes.addAll(scripts.opcodes());
+          return specs(unfinished, scripts);
+        });
     opcodes.addAll(CollectionCommand.opcodes(table.all()));
     return new Catalogue(table, new Updates(opcodes));
   }

@@ -38,7 +38,8 @@ final class ShortReplies {
           bf.add bf.insert bf.loadchunk bf.madd bf.reserve json.del json.forget json.merge json.mset
           json.set
 
-          discard echo multi ping publish select spublish unwatch wait waitaof watch"""
+          discard echo multi ping publish select spublish unwatch wait waitaof watch\
+          """
               .split("\\s+"));
 
   private ShortReplies() {}

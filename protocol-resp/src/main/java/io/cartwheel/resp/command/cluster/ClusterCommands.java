@@ -122,20 +122,18 @@ public final class ClusterCommands {
             .complexity("O(N), N the number of partitions")
             .build(
                 "Returns each member with the slots it heads.",
-                local(
-                    call ->
-                        ring.apply(call)
-                            .shards(call.services().ring(), call.services().disownsSlots()))));
+                local(call ->
+                    ring.apply(call)
+                        .shards(call.services().ring(), call.services().disownsSlots()))));
     all.add(
         cluster("nodes", 2, "3.0.0")
             .tips(NONDETERMINISTIC)
             .complexity("O(N), N the number of partitions")
             .build(
                 "Returns a line for each member.",
-                local(
-                    call ->
-                        ring.apply(call)
-                            .nodes(call.services().ring(), call.services().disownsSlots()))));
+                local(call ->
+                    ring.apply(call)
+                        .nodes(call.services().ring(), call.services().disownsSlots()))));
     all.add(
         cluster("info", 2, "3.0.0")
             .tips(NONDETERMINISTIC)
@@ -300,20 +298,18 @@ public final class ClusterCommands {
     if (slot < 0 || slot >= Position.SLOTS) {
       throw new ReplyException(Reply.err("Invalid slot"));
     }
-    return new Plan.Task(
-        done -> {
-          AtomicLong count = new AtomicLong();
-          KeyspaceScan.walk(
-              call::scan,
-              part(call, slot).firstPage(),
-              (page, proceed) -> {
-                count.addAndGet(page.keys().size());
-                proceed.run();
-              },
-              failure ->
-                  done.accept(
-                      failure == null ? Reply.integer(count.get()) : Failures.reply(failure)));
-        });
+    return new Plan.Task(done -> {
+      AtomicLong count = new AtomicLong();
+      KeyspaceScan.walk(
+          call::scan,
+          part(call, slot).firstPage(),
+          (page, proceed) -> {
+            count.addAndGet(page.keys().size());
+            proceed.run();
+          },
+          failure ->
+              done.accept(failure == null ? Reply.integer(count.get()) : Failures.reply(failure)));
+    });
   }
 
   private static Plan getKeysInSlot(Call call) throws ReplyException {
@@ -322,22 +318,21 @@ public final class ClusterCommands {
     if (slot < 0 || slot >= Position.SLOTS || atMost < 0) {
       throw new ReplyException(Reply.err("Invalid slot or number of keys"));
     }
-    return new Plan.Task(
-        done -> {
-          KeyCollector keys = new KeyCollector(call::onCollected, name -> true, done);
-          KeyspaceScan.walk(
-              call::scan,
-              part(call, slot).firstPage(),
-              (page, proceed) -> {
-                long missing = atMost - keys.size();
-                if (page.keys().size() < missing) {
-                  keys.add(page.keys(), proceed);
-                } else {
-                  keys.add(page.keys().subList(0, (int) missing), () -> done.accept(keys.reply()));
-                }
-              },
-              failure -> done.accept(failure == null ? keys.reply() : Failures.reply(failure)));
-        });
+    return new Plan.Task(done -> {
+      KeyCollector keys = new KeyCollector(call::onCollected, name -> true, done);
+      KeyspaceScan.walk(
+          call::scan,
+          part(call, slot).firstPage(),
+          (page, proceed) -> {
+            long missing = atMost - keys.size();
+            if (page.keys().size() < missing) {
+              keys.add(page.keys(), proceed);
+            } else {
+              keys.add(page.keys().subList(0, (int) missing), () -> done.accept(keys.reply()));
+            }
+          },
+          failure -> done.accept(failure == null ? keys.reply() : Failures.reply(failure)));
+    });
   }
 
   /** Ends at 0, the end of the ring, for the last slot. */

@@ -114,10 +114,9 @@ final class BlockedCommand {
     Plan.Task waiting =
         WaitLimits.areTooMany(keys)
             ? new Plan.Task(to -> to.accept(WaitLimits.TOO_MANY_KEYS))
-            : new Plan.Task(
-                to ->
-                    new BlockedCommand(call, new AttemptUpdates(call, keys, command, parser), to)
-                        .start());
+            : new Plan.Task(to ->
+                new BlockedCommand(call, new AttemptUpdates(call, keys, command, parser), to)
+                    .start());
     Demand demand = Objects.requireNonNull(command.action().demand());
     return new Plan.Waiting(
         waiting, new Plan.Write(keys, command, null, 0), SupplyQuery.of(call, keys, demand));
@@ -256,12 +255,11 @@ final class BlockedCommand {
     Consumer<Result<UpdateResult>> done =
         result ->
             call.client()
-                .run(
-                    () -> {
-                      isTrying = false;
-                      call.ledger().note(tried, result);
-                      then.accept(noteWords(request, Failures.orFailed(result)));
-                    });
+                .run(() -> {
+                  isTrying = false;
+                  call.ledger().note(tried, result);
+                  then.accept(noteWords(request, Failures.orFailed(result)));
+                });
     return update ->
         (isNoLoop && !update.traits().has(Trait.PROBE) ? new NoLoopUpdate(update, tracker) : update)
             .send(call.services().coordinator(), call.client().caller(), tried, 0, done);

@@ -37,12 +37,11 @@ public record CollectionCommand(Action.Parser parser, boolean isQuery) implement
     Map<String, Action.Parser> parsers = new HashMap<>();
     specs.stream()
         .flatMap(spec -> Stream.concat(Stream.of(spec), spec.subcommands().stream()))
-        .forEach(
-            spec -> {
-              if (spec.handler() instanceof CollectionCommand command) {
-                parsers.put(spec.name(), command.parser);
-              }
-            });
+        .forEach(spec -> {
+          if (spec.handler() instanceof CollectionCommand command) {
+            parsers.put(spec.name(), command.parser);
+          }
+        });
     return List.of(
         CollectionUpdate.opcode(parsers::get),
         PageUpdate.OPCODE,

@@ -150,27 +150,25 @@ final class AclCommands {
   }
 
   private static Plan setUser(Call call) {
-    return new Plan.Task(
-        done ->
-            call.services()
-                .acl()
-                .changes()
-                .set(
-                    Args.text(call.arg(2)),
-                    wordsFrom(call, 3),
-                    outcome -> done.accept(Failures.orReply(outcome, Reply.OK))));
+    return new Plan.Task(done ->
+        call.services()
+            .acl()
+            .changes()
+            .set(
+                Args.text(call.arg(2)),
+                wordsFrom(call, 3),
+                outcome -> done.accept(Failures.orReply(outcome, Reply.OK))));
   }
 
   private static Plan deleteUsers(Call call) {
-    return new Plan.Task(
-        done ->
-            call.services()
-                .acl()
-                .changes()
-                .delete(
-                    wordsFrom(call, 2),
-                    outcome ->
-                        done.accept(Failures.orReply(outcome, Reply.integer(outcome.deleted())))));
+    return new Plan.Task(done ->
+        call.services()
+            .acl()
+            .changes()
+            .delete(
+                wordsFrom(call, 2),
+                outcome ->
+                    done.accept(Failures.orReply(outcome, Reply.integer(outcome.deleted())))));
   }
 
   private static List<String> wordsFrom(Call call, int index) {
@@ -189,11 +187,10 @@ final class AclCommands {
       if (file == null) {
         return Plan.answering(NO_FILE);
       }
-      return new Plan.Task(
-          done -> {
-            Consumer<Outcome> answer = outcome -> done.accept(Failures.orReply(outcome, Reply.OK));
-            call.services().process().runBlocking("acl file", () -> work.run(acl, file, answer));
-          });
+      return new Plan.Task(done -> {
+        Consumer<Outcome> answer = outcome -> done.accept(Failures.orReply(outcome, Reply.OK));
+        call.services().process().runBlocking("acl file", () -> work.run(acl, file, answer));
+      });
     };
   }
 

@@ -173,15 +173,14 @@ final class ClientCommands {
 
   /** The handler of a command that takes the word ON or OFF. */
   private static Handler onOff(BiConsumer<Client, Boolean> action) {
-    return local(
-        call -> {
-          boolean on = Args.is(call.arg(2), "on");
-          if (!on && !Args.is(call.arg(2), "off")) {
-            return Arguments.SYNTAX_ERROR;
-          }
-          action.accept(call.client(), on);
-          return Reply.OK;
-        });
+    return local(call -> {
+      boolean on = Args.is(call.arg(2), "on");
+      if (!on && !Args.is(call.arg(2), "off")) {
+        return Arguments.SYNTAX_ERROR;
+      }
+      action.accept(call.client(), on);
+      return Reply.OK;
+    });
   }
 
   private static Reply replyMode(Call call) {
@@ -290,11 +289,10 @@ final class ClientCommands {
   }
 
   private static Plan kill(Call call, ClientFilter filter, IntFunction<Reply> reply) {
-    return new Plan.Task(
-        done ->
-            call.services()
-                .clients()
-                .kill(filter, call.client(), count -> done.accept(reply.apply(count))));
+    return new Plan.Task(done ->
+        call.services()
+            .clients()
+            .kill(filter, call.client(), count -> done.accept(reply.apply(count))));
   }
 
   /** Builds the filter that the newer form of CLIENT KILL spells out word by word. */

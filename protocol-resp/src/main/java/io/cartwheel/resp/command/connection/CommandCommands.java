@@ -71,9 +71,8 @@ final class CommandCommands {
         .subcommands(subcommands())
         .build(
             "Returns details of all commands.",
-            local(
-                call ->
-                    new Reply.Array(table.all().stream().map(CommandDescription::info).toList())));
+            local(call ->
+                new Reply.Array(table.all().stream().map(CommandDescription::info).toList())));
   }
 
   private List<CommandSpec> subcommands() {

@@ -57,11 +57,10 @@ final class TrackingCommands {
     if (!Args.is(call.arg(2), "off")) {
       throw new ReplyException(Arguments.SYNTAX_ERROR);
     }
-    return new Plan.Local(
-        () -> {
-          tracker.end();
-          return Reply.OK;
-        });
+    return new Plan.Local(() -> {
+      tracker.end();
+      return Reply.OK;
+    });
   }
 
   private static Reply caching(Call call) {

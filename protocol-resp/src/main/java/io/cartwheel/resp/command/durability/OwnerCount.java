@@ -55,14 +55,13 @@ final class OwnerCount {
           return view.apply(owners);
         };
     Plan.Task task =
-        new Plan.Task(
-            done -> {
-              if (known() >= wanted) {
-                done.accept(reply.get());
-              } else {
-                new Round(call.client().blocking().begin(timeoutMillis, reply, done), 1).run();
-              }
-            });
+        new Plan.Task(done -> {
+          if (known() >= wanted) {
+            done.accept(reply.get());
+          } else {
+            new Round(call.client().blocking().begin(timeoutMillis, reply, done), 1).run();
+          }
+        });
     return new Plan.Waiting(task, new Plan.Local(reply::get));
   }
 

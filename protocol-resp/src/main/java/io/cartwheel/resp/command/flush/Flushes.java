@@ -136,19 +136,17 @@ public final class Flushes {
   /** Lets all nodes list and stop these flushes. */
   public void serve(FlushesView cluster) {
     long startedNanos = ports.clock().monotonicNanos();
-    cluster.serveFlushes(
-        (ends, reply) ->
-            ports
-                .loop()
-                .execute(
-                    () -> {
-                      FlushesView.OfNode state = describe(startedNanos);
-                      if (ends) {
-                        stop(() -> reply.accept(state));
-                      } else {
-                        reply.accept(state);
-                      }
-                    }));
+    cluster.serveFlushes((ends, reply) ->
+        ports
+            .loop()
+            .execute(() -> {
+              FlushesView.OfNode state = describe(startedNanos);
+              if (ends) {
+                stop(() -> reply.accept(state));
+              } else {
+                reply.accept(state);
+              }
+            }));
   }
 
   private FlushesView.OfNode describe(long startedNanos) {

@@ -94,30 +94,28 @@ public final class ImporterCommands {
 
   private static Plan open(Call call) throws ReplyException {
     String job = Names.of(call.arg(2));
-    return onState(
-        (state, keys) -> {
-          if (state.isOpen() && !state.isOpen(job)) {
-            return Reply.err("the import '" + state.job() + "' is open");
-          } else if (!state.job().equals(job)) {
-            state.opened(job).store(keys);
-          } else if (!state.isOpen()) {
-            return Reply.err("the import has been closed");
-          }
-          return Reply.OK;
-        });
+    return onState((state, keys) -> {
+      if (state.isOpen() && !state.isOpen(job)) {
+        return Reply.err("the import '" + state.job() + "' is open");
+      } else if (!state.job().equals(job)) {
+        state.opened(job).store(keys);
+      } else if (!state.isOpen()) {
+        return Reply.err("the import has been closed");
+      }
+      return Reply.OK;
+    });
   }
 
   private static Plan position(Call call) throws ReplyException {
     String job = Names.of(call.arg(2));
     String stream = Names.of(call.arg(3));
-    return onState(
-        (state, keys) -> {
-          Position position = state.positionOf(stream);
-          Reply offset = position.offset().length == 0 ? Reply.NULL : Reply.bulk(position.offset());
-          return state.isOpen(job)
-              ? new Reply.Array(List.of(Reply.integer(position.version()), offset))
-              : state.stale(job);
-        });
+    return onState((state, keys) -> {
+      Position position = state.positionOf(stream);
+      Reply offset = position.offset().length == 0 ? Reply.NULL : Reply.bulk(position.offset());
+      return state.isOpen(job)
+          ? new Reply.Array(List.of(Reply.integer(position.version()), offset))
+          : state.stale(job);
+    });
   }
 
   private static Plan marked(Call call) {
@@ -130,13 +128,12 @@ public final class ImporterCommands {
 
   private static Plan close(Call call) throws ReplyException {
     String job = Names.of(call.arg(2));
-    return onState(
-        (state, keys) -> {
-          if (state.isOpen(job)) {
-            state.closed().store(keys);
-          }
-          return Reply.OK;
-        });
+    return onState((state, keys) -> {
+      if (state.isOpen(job)) {
+        state.closed().store(keys);
+      }
+      return Reply.OK;
+    });
   }
 
   private static Plan onState(BiFunction<ImportState, WorkingSet, Reply> action) {

@@ -37,9 +37,8 @@ record Position(long version, int mark, byte[] offset, List<Note> notes) {
   Reply notesAsReply() {
     return new Reply.Array(
         notes.stream()
-            .<Reply>map(
-                note ->
-                    new Reply.Array(List.of(Reply.integer(note.command), Reply.bulk(note.text))))
+            .<Reply>map(note ->
+                new Reply.Array(List.of(Reply.integer(note.command), Reply.bulk(note.text))))
             .toList());
   }
 

@@ -47,13 +47,12 @@ record Prune(
             flushes,
             counts);
     long from = Sweep.parseCursor(call.arg(5));
-    return new Plan.Task(
-        done ->
-            call.services()
-                .coordinator()
-                .get(
-                    new Coordinator.GetRequest(ImportState.KEY, 0),
-                    state -> prune.onState(call, state, from, done)));
+    return new Plan.Task(done ->
+        call.services()
+            .coordinator()
+            .get(
+                new Coordinator.GetRequest(ImportState.KEY, 0),
+                state -> prune.onState(call, state, from, done)));
   }
 
   private void onState(Call call, Result<Reading> read, long from, Consumer<Reply> done) {

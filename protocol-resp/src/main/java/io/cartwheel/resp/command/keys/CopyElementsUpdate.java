@@ -140,13 +140,12 @@ record CopyElementsUpdate(
    */
   private Plan stepsAfterSync(Supplier<Services> node, List<Key> keys, Cursor from) {
     Plan givenUp = tidy(keys, from, Plan.answering(Failures.afterSteps(NOT_SYNCED)));
-    return new Plan.Deferred(
-        next ->
-            OwnerSync.run(
-                node.get().ring(),
-                node.get().coordinator(),
-                keys.get(1),
-                isSynced -> next.accept(isSynced ? at(from).steps(node, keys) : givenUp)));
+    return new Plan.Deferred(next ->
+        OwnerSync.run(
+            node.get().ring(),
+            node.get().coordinator(),
+            keys.get(1),
+            isSynced -> next.accept(isSynced ? at(from).steps(node, keys) : givenUp)));
   }
 
   private Plan tidy(List<Key> keys, Cursor last, Plan end) {
@@ -223,9 +222,8 @@ record CopyElementsUpdate(
     return sizeOf(source) <= most.elements()
         && kinds.stream()
             .map(kind -> source.elements(kind).byName())
-            .allMatch(
-                all ->
-                    all.fitting(0, all.size(), false, most.bytes() / kinds.size()) == all.size());
+            .allMatch(all ->
+                all.fitting(0, all.size(), false, most.bytes() / kinds.size()) == all.size());
   }
 
   private static long sizeOf(Draft key) {

@@ -78,15 +78,14 @@ final class WalkCommands {
             .firstPage()
             .accepting(ANY_TYPE, key -> true)
             .withPrefix(pattern.literalPrefix());
-    return new Plan.Task(
-        done -> {
-          KeyCollector keys = new KeyCollector(call::onCollected, pattern::matches, done);
-          KeyspaceScan.walk(
-              call::scan,
-              first,
-              (page, proceed) -> keys.add(page.keys(), proceed),
-              failure -> done.accept(failure == null ? keys.reply() : Failures.reply(failure)));
-        });
+    return new Plan.Task(done -> {
+      KeyCollector keys = new KeyCollector(call::onCollected, pattern::matches, done);
+      KeyspaceScan.walk(
+          call::scan,
+          first,
+          (page, proceed) -> keys.add(page.keys(), proceed),
+          failure -> done.accept(failure == null ? keys.reply() : Failures.reply(failure)));
+    });
   }
 
   private static Plan scan(Call call) throws ReplyException {
@@ -148,9 +147,8 @@ final class WalkCommands {
   private static Plan randomKey(Call call) {
     Coordinator coordinator = call.services().coordinator();
     PartitionSet scope = call.services().scope();
-    return new Plan.Task(
-        done ->
-            coordinator.randomKey(
-                call.database(), scope, key -> done.accept(Failures.orReply(key, Reply::bulk))));
+    return new Plan.Task(done ->
+        coordinator.randomKey(
+            call.database(), scope, key -> done.accept(Failures.orReply(key, Reply::bulk))));
   }
 }

@@ -89,11 +89,10 @@ public final class ImportCommand {
     } else if (Args.is(action, "RESUME") && more == 0) {
       return new Plan.Task(migrations::resumeImport);
     } else if (Args.is(action, "VERIFY") && more == 0) {
-      return new Plan.Local(
-          () -> {
-            migrations.verifyImport();
-            return Reply.OK;
-          });
+      return new Plan.Local(() -> {
+        migrations.verifyImport();
+        return Reply.OK;
+      });
     }
     throw new ReplyException(Reply.err("syntax error; RING HELP shows the forms of RING IMPORT"));
   }

@@ -56,11 +56,10 @@ public final class SnapshotCommands {
       throw new ReplyException(NO_REPLICAS);
     }
     Migrations migrations = call.services().process().migrations();
-    return new Plan.Deferred(
-        next ->
-            migrations.takeSnapshot(
-                snapshot -> next.accept(pagesOf(snapshot)),
-                error -> next.accept(Plan.answering(error))));
+    return new Plan.Deferred(next ->
+        migrations.takeSnapshot(
+            snapshot -> next.accept(pagesOf(snapshot)),
+            error -> next.accept(Plan.answering(error))));
   }
 
   private static Plan pagesOf(Migrations.Snapshot snapshot) {
@@ -68,10 +67,9 @@ public final class SnapshotCommands {
         Reply.bulk(""),
         snapshot.sizeBytes(),
         offset -> new Plan.Task(done -> snapshot.read(offset, done)),
-        new Plan.Local(
-            () -> {
-              snapshot.release();
-              return Reply.OK;
-            }));
+        new Plan.Local(() -> {
+          snapshot.release();
+          return Reply.OK;
+        }));
   }
 }

@@ -49,7 +49,6 @@ public sealed interface Plan {
     public List<Key> keys() {
       return List.of(key);
     }
-
   }
 
   /** What a command shows of a key. Called on any thread. */
@@ -161,7 +160,6 @@ public sealed interface Plan {
       }
       return new ArrayList<>(last.values());
     }
-
   }
 
   /**
@@ -223,7 +221,6 @@ public sealed interface Plan {
         case OK -> Reply.OK;
       };
     }
-
   }
 
   /** How several replies become one. */
@@ -241,8 +238,7 @@ public sealed interface Plan {
    *
    * @param begin makes what takes it, anew for each time that the plan is carried out
    */
-  record Combine(List<Key> keys, Supplier<Combination> begin) implements Plan {
-  }
+  record Combine(List<Key> keys, Supplier<Combination> begin) implements Plan {}
 
   /** Makes one reply of what several keys hold. Need not keep it, so that it does not pile up. */
   interface Combination {
@@ -272,7 +268,6 @@ public sealed interface Plan {
     boolean beginsAsInTransaction() {
       return first == atOnce;
     }
-
   }
 
   /**
@@ -282,8 +277,7 @@ public sealed interface Plan {
    * @param cautious what is done instead after a script in the same transaction, whose effects the
    *     plan could not foresee
    */
-  record Refined(Read read, Function<Reply, Task> refine, Read cautious) implements Plan {
-  }
+  record Refined(Read read, Function<Reply, Task> refine, Read cautious) implements Plan {}
 
   /** What follows a step. Called on any thread. */
   @FunctionalInterface
@@ -305,7 +299,6 @@ public sealed interface Plan {
       implements Plan {
     /** About the size of a full page; a single item can be longer. */
     public static final int PAGE_BYTES = ClusterThreshold.PAGE_BYTES.standard();
-
   }
 
   /**
@@ -313,8 +306,7 @@ public sealed interface Plan {
    *
    * @param begin is given what takes that plan: once, on any thread
    */
-  record Deferred(Consumer<Consumer<Plan>> begin) implements Plan {
-  }
+  record Deferred(Consumer<Consumer<Plan>> begin) implements Plan {}
 
   /** Answers this, and does nothing. */
   static Plan answering(Reply reply) {
@@ -331,7 +323,6 @@ public sealed interface Plan {
         return refused.reply();
       }
     }
-
   }
 
   /** Does what there is to do, and answers. */
@@ -369,8 +360,7 @@ public sealed interface Plan {
    *
    * @param begin begins it, and is given what takes the reply: once, on any thread
    */
-  record Task(Consumer<Consumer<Reply>> begin) implements Plan {
-  }
+  record Task(Consumer<Consumer<Reply>> begin) implements Plan {}
 
   /**
    * Waits for something, for as long as the client has said.
@@ -383,7 +373,6 @@ public sealed interface Plan {
     public Waiting(Task task, Plan atOnce) {
       this(task, atOnce, null);
     }
-
   }
 
   /**
@@ -403,8 +392,7 @@ public sealed interface Plan {
       boolean isShortAlone,
       Function<UpdateResult, Task> ending,
       ScriptRunner runner)
-      implements Plan {
-  }
+      implements Plan {}
 
   /** Runs the steps of a transaction on a script thread, where its scripts can wait. */
   @FunctionalInterface

@@ -4,9 +4,7 @@ import io.cartwheel.cluster.request.Trait;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What the dispatch asks of a plan before it runs. Each question covers every kind of plan.
- */
+/** What the dispatch asks of a plan before it runs. Each question covers every kind of plan. */
 public final class Plans {
   private Plans() {}
 
@@ -27,10 +25,20 @@ public final class Plans {
   /** The plan's first request if it may share a message with other writes of its key; else null. */
   public static Plan.@Nullable Write sharableWrite(Plan plan) {
     return switch (plan) {
-      case Plan.Write write -> write.hasNoOptions() && !write.update().traits().has(Trait.UNBATCHED) ? write : null;
+      case Plan.Write write ->
+          write.hasNoOptions() && !write.update().traits().has(Trait.UNBATCHED) ? write : null;
       case Plan.Each each -> each.needsJoin() ? null : sharableWrite(each.parts().get(0));
       case Plan.Steps steps -> steps.beginsAsInTransaction() ? sharableWrite(steps.first()) : null;
-      case Plan.Read _, Plan.Combine _, Plan.Refined _, Plan.Pages _, Plan.Deferred _, Plan.Local _, Plan.Task _, Plan.Waiting _, Plan.Script _ -> null;
+      case Plan.Read _,
+          Plan.Combine _,
+          Plan.Refined _,
+          Plan.Pages _,
+          Plan.Deferred _,
+          Plan.Local _,
+          Plan.Task _,
+          Plan.Waiting _,
+          Plan.Script _ ->
+          null;
     };
   }
 
@@ -38,19 +46,30 @@ public final class Plans {
   public static Plan mapWrites(Plan plan, UnaryOperator<Plan.Write> change) {
     return switch (plan) {
       case Plan.Write write -> change.apply(write);
-      case Plan.Each each -> new Plan.Each(
-            each.parts().stream().map(part -> mapSingle(part, change)).toList(),
-            each.join(),
-            each.participle(),
-            each.isDeletion());
-      case Plan.Steps steps -> new Plan.Steps(
-            mapSingle(steps.first(), change),
-            result -> {
-              Plan next = steps.sequel().after(result);
-              return next == null ? null : mapSequel(next, change);
-            },
-            mapSingle(steps.atOnce(), change));
-      case Plan.Read _, Plan.Combine _, Plan.Refined _, Plan.Pages _, Plan.Deferred _, Plan.Local _, Plan.Task _, Plan.Waiting _, Plan.Script _ -> plan;
+      case Plan.Each each ->
+          new Plan.Each(
+              each.parts().stream().map(part -> mapSingle(part, change)).toList(),
+              each.join(),
+              each.participle(),
+              each.isDeletion());
+      case Plan.Steps steps ->
+          new Plan.Steps(
+              mapSingle(steps.first(), change),
+              result -> {
+                Plan next = steps.sequel().after(result);
+                return next == null ? null : mapSequel(next, change);
+              },
+              mapSingle(steps.atOnce(), change));
+      case Plan.Read _,
+          Plan.Combine _,
+          Plan.Refined _,
+          Plan.Pages _,
+          Plan.Deferred _,
+          Plan.Local _,
+          Plan.Task _,
+          Plan.Waiting _,
+          Plan.Script _ ->
+          plan;
     };
   }
 

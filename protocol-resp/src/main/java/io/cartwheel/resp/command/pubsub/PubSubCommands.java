@@ -133,11 +133,10 @@ public final class PubSubCommands {
    */
   private static Plan subscribe(Call call, Kind kind) {
     ClusterBus notices = call.services().switchboard().notices();
-    return new Plan.Task(
-        done -> {
-          Reply confirmations = call.client().subscriptions().subscribe(kind, names(call));
-          notices.announceSubscriber(() -> done.accept(confirmations));
-        });
+    return new Plan.Task(done -> {
+      Reply confirmations = call.client().subscriptions().subscribe(kind, names(call));
+      notices.announceSubscriber(() -> done.accept(confirmations));
+    });
   }
 
   private static Plan publish(Call call, Kind kind) {
@@ -183,11 +182,10 @@ public final class PubSubCommands {
     if (cluster != null) {
       return new Plan.Task(done -> ofCluster.accept(cluster, done));
     }
-    return new Plan.Task(
-        done -> {
-          Reply report = ofNode.get();
-          call.services().switchboard().afterSubscribersAreKnown(() -> done.accept(report));
-        });
+    return new Plan.Task(done -> {
+      Reply report = ofNode.get();
+      call.services().switchboard().afterSubscribersAreKnown(() -> done.accept(report));
+    });
   }
 
   private static Reply listHere(Call call, Kind kind, GlobPattern pattern) {

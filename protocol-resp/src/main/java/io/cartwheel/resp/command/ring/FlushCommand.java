@@ -42,10 +42,9 @@ final class FlushCommand {
         Feature.FLUSH_CONTROL.isActiveAt(call.clusterVersion())
             ? "unreachable"
             : "upgrade-not-finalized";
-    return new Plan.Task(
-        done ->
-            ring.flushes()
-                .flushes(stops, answers -> done.accept(reply(ring, answers, stops, silence))));
+    return new Plan.Task(done ->
+        ring.flushes()
+            .flushes(stops, answers -> done.accept(reply(ring, answers, stops, silence))));
   }
 
   /**
@@ -83,11 +82,10 @@ final class FlushCommand {
       FlushesView.OfNode node, ToLongFunction<FlushesView.OfDatabase> value) {
     return node.databases().stream()
         .filter(one -> value.applyAsLong(one) != 0)
-        .map(
-            one ->
-                (one.database() == Database.ALL ? "all" : one.database())
-                    + ":"
-                    + value.applyAsLong(one))
+        .map(one ->
+            (one.database() == Database.ALL ? "all" : one.database())
+                + ":"
+                + value.applyAsLong(one))
         .collect(Collectors.joining(","));
   }
 }

@@ -34,11 +34,10 @@ final class HintsCommand {
   }
 
   private static Plan okAfter(Runnable action) {
-    return new Plan.Local(
-        () -> {
-          action.run();
-          return Reply.OK;
-        });
+    return new Plan.Local(() -> {
+      action.run();
+      return Reply.OK;
+    });
   }
 
   private static Plan drop(Call call, HintsView hints) throws ReplyException {

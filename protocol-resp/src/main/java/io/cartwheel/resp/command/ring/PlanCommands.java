@@ -85,9 +85,8 @@ public final class PlanCommands {
 
   static Plan retire(Call call) throws ReplyException {
     RingAdmin admin = admin(call);
-    return new Plan.Task(
-        done ->
-            admin.retire(refusal -> done.accept(refusal == null ? Reply.OK : Reply.err(refusal))));
+    return new Plan.Task(done ->
+        admin.retire(refusal -> done.accept(refusal == null ? Reply.OK : Reply.err(refusal))));
   }
 
   static Plan remove(Call call) throws ReplyException {

@@ -109,13 +109,12 @@ final class PlanPreview {
     }
     long left = then.all().mapToLong(owners -> owners.wanted().size()).sum();
     shares(admin(call).seats(), left, then.partitions())
-        .forEach(
-            (name, share) -> {
-              if (then.all().filter(owners -> owners.wanted().contains(name)).count()
-                  > Math.ceil(share * MAX_SHARE)) {
-                new Line(text).pair("warning", "more-than-its-share").pair("name", name).end();
-              }
-            });
+        .forEach((name, share) -> {
+          if (then.all().filter(owners -> owners.wanted().contains(name)).count()
+              > Math.ceil(share * MAX_SHARE)) {
+            new Line(text).pair("warning", "more-than-its-share").pair("name", name).end();
+          }
+        });
   }
 
   /**

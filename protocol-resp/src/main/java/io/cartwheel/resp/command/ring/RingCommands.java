@@ -145,12 +145,11 @@ public final class RingCommands {
                         .build(
                             "Frees this node's linearizable keys that wait for lost nodes.",
                             call ->
-                                new Plan.Task(
-                                    done ->
-                                        call.services()
-                                            .ring()
-                                            .admin()
-                                            .unblock(keys -> done.accept(new Reply.Int(keys))))),
+                                new Plan.Task(done ->
+                                    call.services()
+                                        .ring()
+                                        .admin()
+                                        .unblock(keys -> done.accept(new Reply.Int(keys))))),
                     ImportCommand.spec(),
                     KeyspaceCommand.spec(),
                     FlushCommand.spec(),

@@ -104,14 +104,9 @@ final class SiteCommand {
           Reply.err("a cluster id has 16 hexadecimal digits; see RING SITE STATUS"));
     }
     List<String> seeds = seeds(call.arg(5));
-    return new Plan.Task(
-        done ->
-            admin.add(
-                name,
-                Long.parseUnsignedLong(id, 16),
-                seeds,
-                allowsSiblings,
-                answer(done, Reply.OK)));
+    return new Plan.Task(done ->
+        admin.add(
+            name, Long.parseUnsignedLong(id, 16), seeds, allowsSiblings, answer(done, Reply.OK)));
   }
 
   private static Plan join(Call call, SiteAdmin admin) throws ReplyException {
@@ -129,18 +124,17 @@ final class SiteCommand {
               "a cluster with functions cannot join, because it gets those of the other sites; send FUNCTION FLUSH first"));
     }
     Coordinator coordinator = call.services().coordinator();
-    return new Plan.Task(
-        done ->
-            admin.join(
-                seeds,
-                allowsSiblings,
-                refusal -> {
-                  if (refusal == null) {
-                    done.accept(Reply.OK);
-                  } else {
-                    refuseJoin(coordinator, refusal, done);
-                  }
-                }));
+    return new Plan.Task(done ->
+        admin.join(
+            seeds,
+            allowsSiblings,
+            refusal -> {
+              if (refusal == null) {
+                done.accept(Reply.OK);
+              } else {
+                refuseJoin(coordinator, refusal, done);
+              }
+            }));
   }
 
   /** A cluster with live keys may be in production, so it is not advised to wipe or unlink. */
@@ -161,13 +155,11 @@ final class SiteCommand {
     int database = hasDatabase ? call.services().databases().parse(call.arg(6)) : Database.ALL;
     String prefix = KeyspaceCommand.prefix(call.arg(3));
     String site = Args.is(call.arg(4), "NONE") ? null : Args.text(call.arg(4));
-    return new Plan.Task(
-        done -> {
-          long lagMillis =
-              isForced && site != null ? admin.lagOfHomeMillis(database, prefix, site) : 0;
-          Reply success = isForced ? new Reply.Simple(FORCED_HOME + seconds(lagMillis)) : Reply.OK;
-          admin.moveHome(database, prefix, site, isForced, answer(done, success));
-        });
+    return new Plan.Task(done -> {
+      long lagMillis = isForced && site != null ? admin.lagOfHomeMillis(database, prefix, site) : 0;
+      Reply success = isForced ? new Reply.Simple(FORCED_HOME + seconds(lagMillis)) : Reply.OK;
+      admin.moveHome(database, prefix, site, isForced, answer(done, success));
+    });
   }
 
   private static Plan await(Call call, SiteWait wait) throws ReplyException {
@@ -297,13 +289,12 @@ final class SiteCommand {
     ReadOnlyKeys keys = admin == null ? ReadOnlyKeys.NONE : admin.readOnlyKeys();
     return new Reply.Array(
         keys.reasons().rules().stream()
-            .<Reply>map(
-                rule ->
-                    new Reply.Array(
-                        List.of(
-                            Reply.integer(rule.database()),
-                            Reply.bulk(rule.prefix().getBytes(StandardCharsets.UTF_8)),
-                            Reply.bulk(rule.value()))))
+            .<Reply>map(rule ->
+                new Reply.Array(
+                    List.of(
+                        Reply.integer(rule.database()),
+                        Reply.bulk(rule.prefix().getBytes(StandardCharsets.UTF_8)),
+                        Reply.bulk(rule.value()))))
             .toList());
   }
 }

@@ -50,12 +50,11 @@ final class SyncCommands {
           Reply.err("this node has this name; RING REPAIR repairs it with all others"));
     }
     call.services().ownership();
-    return new Plan.Task(
-        done -> {
-          if (!ring.repair().repair(peer, () -> done.accept(Reply.OK))) {
-            done.accept(Members.UNKNOWN);
-          }
-        });
+    return new Plan.Task(done -> {
+      if (!ring.repair().repair(peer, () -> done.accept(Reply.OK))) {
+        done.accept(Members.UNKNOWN);
+      }
+    });
   }
 
   private static String state(PeerSync sync) {

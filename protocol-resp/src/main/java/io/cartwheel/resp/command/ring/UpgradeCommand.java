@@ -32,10 +32,9 @@ final class UpgradeCommand {
     return switch (Args.text(call.arg(2)).toUpperCase(Locale.ROOT)) {
       case "STATUS" -> new Plan.Local(() -> status(admin));
       case "FINALIZE" ->
-          new Plan.Task(
-              done ->
-                  admin.finalizeUpgrade(
-                      refusal -> done.accept(refusal == null ? Reply.OK : Reply.err(refusal))));
+          new Plan.Task(done ->
+              admin.finalizeUpgrade(
+                  refusal -> done.accept(refusal == null ? Reply.OK : Reply.err(refusal))));
       default ->
           throw new ReplyException(Reply.err("syntax error; RING UPGRADE STATUS or FINALIZE"));
     };

@@ -99,11 +99,10 @@ record Caller(
 
   void write(ByteWriter out) {
     out.writeInt(subscribers.size());
-    subscribers.forEach(
-        (channel, count) ->
-            out.writeBytes(channel.name().getBytes(ISO_8859_1))
-                .writeBoolean(channel.isSharded())
-                .writeInt(count));
+    subscribers.forEach((channel, count) ->
+        out.writeBytes(channel.name().getBytes(ISO_8859_1))
+            .writeBoolean(channel.isSharded())
+            .writeInt(count));
     out.writeByte(protocolVersion)
         .writeVarint(database)
         .writeVarint(databases.count())

@@ -63,20 +63,15 @@ final class Effects {
         script.reply() instanceof Reply.Bulk bulk
             ? new Reply.Encoded(bulk.bytes(), bulk.bytes())
             : script.reply();
-    return new Plan.Task(
-        client -> {
-          var done =
-              call.services()
-                  .switchboard()
-                  .messages()
-                  .backlog()
-                  .countUntil(script.messages(), client);
-          write(script.lines());
-          sendAll(
-              script.messages(),
-              call.services().switchboard().notices(),
-              isConfirmed -> done.accept(isConfirmed ? reply : Publish.UNCONFIRMED));
-        });
+    return new Plan.Task(client -> {
+      var done =
+          call.services().switchboard().messages().backlog().countUntil(script.messages(), client);
+      write(script.lines());
+      sendAll(
+          script.messages(),
+          call.services().switchboard().notices(),
+          isConfirmed -> done.accept(isConfirmed ? reply : Publish.UNCONFIRMED));
+    });
   }
 
   /** For code that runs at the client's node, and is not repeated. */

@@ -8,7 +8,6 @@ import io.cartwheel.resp.lua.Coercion;
 import io.cartwheel.resp.lua.Halt;
 import io.cartwheel.resp.lua.ScriptError;
 import io.cartwheel.resp.protocol.Reply;
-import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

@@ -160,14 +160,10 @@ final class FunctionCommands {
   /** It needs a majority: backups are made from the answer, and must not silently be stale. */
   private static Plan reading(Call call, Function<Collection<Library>, Reply> view) {
     FunctionStore store = call.services().functions();
-    return new Plan.Task(
-        done ->
-            store.refresh(
-                failure ->
-                    done.accept(
-                        failure == null
-                            ? view.apply(store.libraries().all())
-                            : Failures.reply(failure))));
+    return new Plan.Task(done ->
+        store.refresh(failure ->
+            done.accept(
+                failure == null ? view.apply(store.libraries().all()) : Failures.reply(failure))));
   }
 
   private static Reply describe(Library library, boolean withCode) {

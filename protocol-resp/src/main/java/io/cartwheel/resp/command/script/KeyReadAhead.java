@@ -145,11 +145,10 @@ final class KeyReadAhead {
     }
     skipped.clear();
     lists.addFirst(
-        new Sequence(
-            index -> {
-              byte[] item = index >= 0 && index < size ? items.apply((int) index) : null;
-              return item == null || item.length > MAX_KEY_BYTES ? null : Args.text(item);
-            }));
+        new Sequence(index -> {
+          byte[] item = index >= 0 && index < size ? items.apply((int) index) : null;
+          return item == null || item.length > MAX_KEY_BYTES ? null : Args.text(item);
+        }));
     if (lists.size() > MAX_LISTS) {
       lists.removeLast();
     }

@@ -59,18 +59,17 @@ final class LibraryChanges {
     }
     boolean isRepeatable = call.databases().isClusterPort();
     boolean replaces = call.argc() > 3;
-    return onScriptThread(
-        done -> {
-          Library library = LibraryLoader.load(engine, call.arg(call.argc() - 1), call);
-          FunctionStore.Edit edit =
-              libraries -> {
-                if (!replaces && isInTheWay(libraries, library, isRepeatable)) {
-                  throw refusal("Library '" + library.name() + "' already exists");
-                }
-                addAll(libraries, List.of(library));
-              };
-          call.services().functions().change(edit, Reply.bulk(library.name()), done);
-        });
+    return onScriptThread(done -> {
+      Library library = LibraryLoader.load(engine, call.arg(call.argc() - 1), call);
+      FunctionStore.Edit edit =
+          libraries -> {
+            if (!replaces && isInTheWay(libraries, library, isRepeatable)) {
+              throw refusal("Library '" + library.name() + "' already exists");
+            }
+            addAll(libraries, List.of(library));
+          };
+      call.services().functions().change(edit, Reply.bulk(library.name()), done);
+    });
   }
 
   Plan restore(Call call) throws ReplyException {
@@ -82,23 +81,22 @@ final class LibraryChanges {
       throw refusal("Wrong restore policy given, value should be either FLUSH, APPEND or REPLACE.");
     }
     boolean isRepeatable = call.databases().isClusterPort();
-    return onScriptThread(
-        done -> {
-          Collection<Library> restored = librariesOf(call);
-          FunctionStore.Edit edit =
-              libraries -> {
-                if (policy == Policy.FLUSH) {
-                  libraries.clear();
-                }
-                for (Library library : restored) {
-                  if (policy == Policy.APPEND && isInTheWay(libraries, library, isRepeatable)) {
-                    throw refusal("Library " + library.name() + " already exists");
-                  }
-                }
-                addAll(libraries, restored);
-              };
-          call.services().functions().change(edit, Reply.OK, done);
-        });
+    return onScriptThread(done -> {
+      Collection<Library> restored = librariesOf(call);
+      FunctionStore.Edit edit =
+          libraries -> {
+            if (policy == Policy.FLUSH) {
+              libraries.clear();
+            }
+            for (Library library : restored) {
+              if (policy == Policy.APPEND && isInTheWay(libraries, library, isRepeatable)) {
+                throw refusal("Library " + library.name() + " already exists");
+              }
+            }
+            addAll(libraries, restored);
+          };
+      call.services().functions().change(edit, Reply.OK, done);
+    });
   }
 
   private Collection<Library> librariesOf(Call call) throws ReplyException {

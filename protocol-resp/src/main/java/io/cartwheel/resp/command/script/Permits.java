@@ -53,11 +53,10 @@ final class Permits {
 
       @Override
       public void acquire(Runnable granted) {
-        Permits.this.acquire(
-            () -> {
-              isHeld = true;
-              granted.run();
-            });
+        Permits.this.acquire(() -> {
+          isHeld = true;
+          granted.run();
+        });
       }
 
       @Override

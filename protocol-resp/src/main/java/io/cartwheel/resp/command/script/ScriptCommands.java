@@ -267,11 +267,10 @@ public final class ScriptCommands {
     engine.compile(source);
     // In a transaction, the task runs after an EVALSHA that is queued behind this command.
     call.services().scripts().rememberLocally(source.sha(), source.body());
-    return new Plan.Task(
-        done ->
-            call.services()
-                .scripts()
-                .load(source.sha(), source.body(), () -> done.accept(Reply.bulk(source.sha()))));
+    return new Plan.Task(done ->
+        call.services()
+            .scripts()
+            .load(source.sha(), source.body(), () -> done.accept(Reply.bulk(source.sha()))));
   }
 
   private static Reply exists(Call call) {
@@ -286,13 +285,11 @@ public final class ScriptCommands {
     boolean hasMode =
         call.argc() == 3 && (Args.is(call.arg(2), "sync") || Args.is(call.arg(2), "async"));
     return call.argc() == 2 || hasMode
-        ? new Plan.Task(
-            done ->
-                call.services()
-                    .scripts()
-                    .flush(
-                        failure ->
-                            done.accept(failure == null ? Reply.OK : Failures.reply(failure))))
+        ? new Plan.Task(done ->
+            call.services()
+                .scripts()
+                .flush(
+                    failure -> done.accept(failure == null ? Reply.OK : Failures.reply(failure))))
         : Plan.answering(Reply.err("SCRIPT FLUSH only support SYNC|ASYNC option"));
   }
 }

@@ -23,13 +23,11 @@ public interface ScriptThreads {
   /** Suspends the calling script thread until the request has handed over its result. */
   default <T> T await(Consumer<Consumer<T>> request) {
     AtomicReference<T> result = new AtomicReference<>();
-    suspend(
-        resume ->
-            request.accept(
-                value -> {
-                  result.set(value);
-                  resume.run();
-                }));
+    suspend(resume ->
+        request.accept(value -> {
+          result.set(value);
+          resume.run();
+        }));
     return Objects.requireNonNull(result.get());
   }
 

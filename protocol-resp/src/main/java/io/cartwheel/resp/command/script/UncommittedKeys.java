@@ -61,14 +61,13 @@ final class UncommittedKeys {
             ? types.tailMap(request.from())
             : types.subMap(request.from(), page.next());
     for (Map<Key, Byte> atPosition : covered.values()) {
-      atPosition.forEach(
-          (key, type) -> {
-            if (key.database() == request.database()
-                && type != Draft.NONE
-                && request.types().test(type)) {
-              keys.add(key);
-            }
-          });
+      atPosition.forEach((key, type) -> {
+        if (key.database() == request.database()
+            && type != Draft.NONE
+            && request.types().test(type)) {
+          keys.add(key);
+        }
+      });
     }
     return new ScanPage(keys, page.next());
   }

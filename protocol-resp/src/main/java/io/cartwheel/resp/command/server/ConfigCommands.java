@@ -96,13 +96,12 @@ final class ConfigCommands {
     List<Reply> pairs = new ArrayList<>();
     Map<String, String> all = new TreeMap<>(call.services().config().all());
     all.putAll(ofThisPort(call));
-    all.forEach(
-        (name, value) -> {
-          if (patterns.stream().anyMatch(pattern -> pattern.matches(name))) {
-            pairs.add(Reply.bulk(name));
-            pairs.add(Reply.bulk(value));
-          }
-        });
+    all.forEach((name, value) -> {
+      if (patterns.stream().anyMatch(pattern -> pattern.matches(name))) {
+        pairs.add(Reply.bulk(name));
+        pairs.add(Reply.bulk(value));
+      }
+    });
     return new Reply.Map(pairs);
   }
 
@@ -211,9 +210,8 @@ final class ConfigCommands {
           String failure = config.rewrite();
           reply.accept(failure == null ? Reply.OK : Reply.err(failure));
         };
-    return new Plan.Task(
-        reply ->
-            call.services().process().runBlocking("config rewrite", () -> write.accept(reply)));
+    return new Plan.Task(reply ->
+        call.services().process().runBlocking("config rewrite", () -> write.accept(reply)));
   }
 
   private static Reply resetStatistics(Call call) {

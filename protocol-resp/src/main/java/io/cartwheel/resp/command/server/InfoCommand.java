@@ -110,17 +110,16 @@ final class InfoCommand {
 
   private static Reply hintsSection(Map<NodeName, HintsView.Held> all, boolean isPaused) {
     List<String> lines = new ArrayList<>();
-    all.forEach(
-        (target, held) ->
-            lines.add(
-                "hints%s:target=%s,count=%s,bytes=%s,oldest-ms=%s,paused=%s\r\n"
-                    .formatted(
-                        lines.size(),
-                        target,
-                        held.count(),
-                        held.bytes(),
-                        held.ageMillis(),
-                        isPaused ? "yes" : "no")));
+    all.forEach((target, held) ->
+        lines.add(
+            "hints%s:target=%s,count=%s,bytes=%s,oldest-ms=%s,paused=%s\r\n"
+                .formatted(
+                    lines.size(),
+                    target,
+                    held.count(),
+                    held.bytes(),
+                    held.ageMillis(),
+                    isPaused ? "yes" : "no")));
     return new Reply.Verbatim("# Hints\r\n" + String.join("", lines));
   }
 

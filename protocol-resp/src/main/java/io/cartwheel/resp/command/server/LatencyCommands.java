@@ -111,17 +111,15 @@ final class LatencyCommands {
   private static Reply history(Call call) {
     List<Reply> samples = new ArrayList<>();
     named(call)
-        .ifPresent(
-            event ->
-                event
-                    .samples()
-                    .forEach(
-                        sample ->
-                            samples.add(
-                                new Reply.Array(
-                                    List.of(
-                                        new Reply.Int(sample.seconds()),
-                                        new Reply.Int(sample.millis()))))));
+        .ifPresent(event ->
+            event
+                .samples()
+                .forEach(sample ->
+                    samples.add(
+                        new Reply.Array(
+                            List.of(
+                                new Reply.Int(sample.seconds()),
+                                new Reply.Int(sample.millis()))))));
     return new Reply.Array(samples);
   }
 

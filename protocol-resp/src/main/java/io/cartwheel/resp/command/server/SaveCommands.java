@@ -54,15 +54,13 @@ final class SaveCommands {
   private static Plan save(Call call) throws ReplyException {
     call.services().requireCompleteData();
     NodeProcess process = call.services().process();
-    return new Plan.Task(
-        reply -> {
-          boolean begun =
-              process.save(
-                  failure -> reply.accept(failure == null ? Reply.OK : Reply.err(failure)));
-          if (!begun) {
-            reply.accept(IN_PROGRESS);
-          }
-        });
+    return new Plan.Task(reply -> {
+      boolean begun =
+          process.save(failure -> reply.accept(failure == null ? Reply.OK : Reply.err(failure)));
+      if (!begun) {
+        reply.accept(IN_PROGRESS);
+      }
+    });
   }
 
   private static Reply beginSave(Call call) throws ReplyException {
@@ -76,9 +74,8 @@ final class SaveCommands {
 
   private static Plan lastSave(Call call) {
     NodeProcess process = call.services().process();
-    return new Plan.Task(
-        reply ->
-            process.oldestSave(millis -> reply.accept(new Reply.Int(millis / MILLIS_PER_SECOND))));
+    return new Plan.Task(reply ->
+        process.oldestSave(millis -> reply.accept(new Reply.Int(millis / MILLIS_PER_SECOND))));
   }
 
   /**

@@ -134,13 +134,11 @@ public final class ServerCommands {
     PartitionSet scope = call.services().scope();
     SiteAdmin sites = call.services().ring().admin().sites();
     ReadOnlyKeys readOnly = sites == null ? ReadOnlyKeys.NONE : sites.readOnlyKeys();
-    return new Plan.Task(
-        done -> {
-          call.detach();
-          call.services()
-              .flushes()
-              .start(
-                  new Flushes.Request(database, partitions, scope, readOnly, call.ledger()), done);
-        });
+    return new Plan.Task(done -> {
+      call.detach();
+      call.services()
+          .flushes()
+          .start(new Flushes.Request(database, partitions, scope, readOnly, call.ledger()), done);
+    });
   }
 }

@@ -71,19 +71,18 @@ final class Statistics {
   /** All that the node measures behind its front end, in order of the fields' names. */
   static Map<String, Object> ofNode(MetricRegistry registry) {
     Map<String, Object> lines = new TreeMap<>();
-    NodeMetrics.ALL.forEach(
-        described -> {
-          Metric metric = registry.getMetrics().get(described.name());
-          if (metric != null) {
-            lines.put(described.field(), value(metric));
-          } else if (described.name().contains("<")) {
-            Pattern family = Pattern.compile(described.name().replaceAll("<\\w+>", "(?s:.+)"));
-            // A name can hold the prefix of a keyspace, which must not break its line.
-            registry
-                .getGauges((name, any) -> family.matcher(name).matches())
-                .forEach((name, gauge) -> lines.put(name.replaceAll("\\W", "_"), gauge.getValue()));
-          }
-        });
+    NodeMetrics.ALL.forEach(described -> {
+      Metric metric = registry.getMetrics().get(described.name());
+      if (metric != null) {
+        lines.put(described.field(), value(metric));
+      } else if (described.name().contains("<")) {
+        Pattern family = Pattern.compile(described.name().replaceAll("<\\w+>", "(?s:.+)"));
+        // A name can hold the prefix of a keyspace, which must not break its line.
+        registry
+            .getGauges((name, any) -> family.matcher(name).matches())
+            .forEach((name, gauge) -> lines.put(name.replaceAll("\\W", "_"), gauge.getValue()));
+      }
+    });
     return lines;
   }
 

@@ -195,9 +195,8 @@ final class Combination {
         operand -> {
           Map<String, Double> others = operand.covering(scores.keySet());
           scores.keySet().retainAll(others.keySet());
-          others.forEach(
-              (name, next) ->
-                  scores.computeIfPresent(name, (same, soFar) -> aggregate.of(soFar, next)));
+          others.forEach((name, next) ->
+              scores.computeIfPresent(name, (same, soFar) -> aggregate.of(soFar, next)));
         });
     return scores;
   }

@@ -52,11 +52,9 @@ public final class StreamWriter {
     }
     group
         .consumers()
-        .forEach(
-            (consumer, times) ->
-                parts.add(
-                    new Part.GroupConsumer(
-                        name, consumer, times.seenMillis(), times.activeMillis())));
+        .forEach((consumer, times) ->
+            parts.add(
+                new Part.GroupConsumer(name, consumer, times.seenMillis(), times.activeMillis())));
     return parts;
   }
 }

@@ -51,11 +51,10 @@ final class ComparingCommands {
                 call ->
                     new Plan.Read(
                         call.key(),
-                        StringViews.ofOne(
-                            value ->
-                                value == null
-                                    ? Reply.NULL
-                                    : new Reply.Bulk(ValueCondition.digest(value.value()))))));
+                        StringViews.ofOne(value ->
+                            value == null
+                                ? Reply.NULL
+                                : new Reply.Bulk(ValueCondition.digest(value.value()))))));
   }
 
   private static Plan delifeq(Call call) {

@@ -161,9 +161,8 @@ public final class BatchBuilder extends TransactionBuilder {
       return null;
     }
     List<AtomicStep> sent = new ArrayList<>(steps());
-    shortScripts.forEach(
-        (index, script) ->
-            sent.set(index, new AtomicStep.Write(sent.get(index).indices(), script)));
+    shortScripts.forEach((index, script) ->
+        sent.set(index, new AtomicStep.Write(sent.get(index).indices(), script)));
     return sent;
   }
 
@@ -236,9 +235,8 @@ public final class BatchBuilder extends TransactionBuilder {
       needsTransaction |= hasSteps();
       steps()
           .subList(from, stepCount())
-          .replaceAll(
-              step ->
-                  new AtomicStep.Write(step.indices(), new GuardedStep(step.update(), interrupts)));
+          .replaceAll(step ->
+              new AtomicStep.Write(step.indices(), new GuardedStep(step.update(), interrupts)));
     }
 
     public boolean hasSteps() {

@@ -47,21 +47,19 @@ final class Execution {
   static Plan plan(Call exec, Transaction.Block block) {
     WatchedKeys watched = block.watched();
     if (!watched.mayBeUnchanged()) {
-      return new Plan.Local(
-          () -> {
-            watched.onCompared(false, exec.services().clock().monotonicNanos());
-            return Reply.NULL_ARRAY;
-          });
+      return new Plan.Local(() -> {
+        watched.onCompared(false, exec.services().clock().monotonicNanos());
+        return Reply.NULL_ARRAY;
+      });
     }
-    return new Plan.Task(
-        done -> {
-          Execution execution = new Execution(exec, block, done);
-          TransactionBuilder transaction = execution.begin();
-          for (Key key : watched.keys()) {
-            transaction.require(key, new WatchCondition(watched.versionOf(key)));
-          }
-          execution.runUntilFlush(transaction);
-        });
+    return new Plan.Task(done -> {
+      Execution execution = new Execution(exec, block, done);
+      TransactionBuilder transaction = execution.begin();
+      for (Key key : watched.keys()) {
+        transaction.require(key, new WatchCondition(watched.versionOf(key)));
+      }
+      execution.runUntilFlush(transaction);
+    });
   }
 
   private TransactionBuilder begin() {
@@ -117,35 +115,31 @@ final class Execution {
     Plan.Task ending = transaction.addCommand(plan, command.keys());
     int to = transaction.stepCount();
     if (to > from) {
-      return new Plan.Task(
-          done -> {
-            command.charge(transaction.micros(from, to));
-            ending.begin().accept(done);
-          });
+      return new Plan.Task(done -> {
+        command.charge(transaction.micros(from, to));
+        ending.begin().accept(done);
+      });
     }
     // Without steps it does its work now, as KEYS and FLUSHDB do.
     Clock clock = exec.services().clock();
-    return new Plan.Task(
-        done -> {
-          long begunNanos = clock.monotonicNanos();
-          ending
-              .begin()
-              .accept(
-                  reply -> {
-                    command.charge(NANOSECONDS.toMicros(clock.monotonicNanos() - begunNanos));
-                    done.accept(reply);
-                  });
-        });
+    return new Plan.Task(done -> {
+      long begunNanos = clock.monotonicNanos();
+      ending
+          .begin()
+          .accept(reply -> {
+            command.charge(NANOSECONDS.toMicros(clock.monotonicNanos() - begunNanos));
+            done.accept(reply);
+          });
+    });
   }
 
   /** The plan of RING COMMIT, for example, must see what a RING JOIN before it has done. */
   private Plan.Task plannedInTurn(Transaction.Command command) {
-    return new Plan.Task(
-        done -> {
-          TransactionBuilder own = begin();
-          Plan.Task ending = add(command, own);
-          own.commit(() -> ending.begin().accept(done), done);
-        });
+    return new Plan.Task(done -> {
+      TransactionBuilder own = begin();
+      Plan.Task ending = add(command, own);
+      own.commit(() -> ending.begin().accept(done), done);
+    });
   }
 
   private void onCommitted(TransactionBuilder transaction, List<Plan.Task> endings) {

@@ -35,11 +35,10 @@ public final class Replies {
             tasks
                 .get(i)
                 .begin()
-                .accept(
-                    reply -> {
-                      replies[i] = reply;
-                      end.run();
-                    }),
+                .accept(reply -> {
+                  replies[i] = reply;
+                  end.run();
+                }),
         () -> done.accept(List.of(replies)));
   }
 }

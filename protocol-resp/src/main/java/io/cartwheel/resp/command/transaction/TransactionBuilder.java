@@ -145,14 +145,13 @@ public class TransactionBuilder extends AtomicExecutor {
   private Plan.Task addMessage(Publish publish) {
     Supplier<UpdateResult> result =
         addStep(messageStep(new UpdateResult.Unpublished(publish.message())));
-    return new Plan.Task(
-        done -> {
-          if (result.get() instanceof UpdateResult.Unpublished) {
-            publish.accept(done);
-          } else {
-            done.accept(result.get().reply());
-          }
-        });
+    return new Plan.Task(done -> {
+      if (result.get() instanceof UpdateResult.Unpublished) {
+        publish.accept(done);
+      } else {
+        done.accept(result.get().reply());
+      }
+    });
   }
 
   private static AtomicStep messageStep(UpdateResult result) {
@@ -165,11 +164,10 @@ public class TransactionBuilder extends AtomicExecutor {
     Supplier<Reply> reply = add(plan);
     steps
         .subList(first, steps.size())
-        .replaceAll(
-            step ->
-                step instanceof AtomicStep.Write write
-                    ? new AtomicStep.Write(write.indices(), wrap.apply(write.update()))
-                    : step);
+        .replaceAll(step ->
+            step instanceof AtomicStep.Write write
+                ? new AtomicStep.Write(write.indices(), wrap.apply(write.update()))
+                : step);
     return reply;
   }
 
@@ -244,14 +242,13 @@ public class TransactionBuilder extends AtomicExecutor {
         call.client().caller(),
         keys,
         quorum(),
-        onLoop(
-            result -> {
-              if (result.needsTransaction()) {
-                transact(keys, update, done);
-              } else {
-                done.accept(result);
-              }
-            }));
+        onLoop(result -> {
+          if (result.needsTransaction()) {
+            transact(keys, update, done);
+          } else {
+            done.accept(result);
+          }
+        }));
   }
 
   private void transact(List<Key> keys, CommandUpdate update, Consumer<UpdateResult> done) {

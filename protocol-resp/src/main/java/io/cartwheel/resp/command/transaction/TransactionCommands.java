@@ -114,28 +114,26 @@ public final class TransactionCommands {
     if (!watched.wantsReservation()) {
       return readVersions(call, watched);
     }
-    return new Plan.Deferred(
-        next ->
-            watched.reserve(
-                call.services().coordinator(),
-                call.client().caller(),
-                call.keys(),
-                () -> call.client().run(() -> next.accept(readVersions(call, watched)))));
+    return new Plan.Deferred(next ->
+        watched.reserve(
+            call.services().coordinator(),
+            call.client().caller(),
+            call.keys(),
+            () -> call.client().run(() -> next.accept(readVersions(call, watched)))));
   }
 
   private static Plan readVersions(Call call, WatchedKeys watched) {
     watched.onReading(call.services().clock().monotonicNanos());
     List<Plan.Read> reads =
         call.keys().stream()
-            .map(
-                key ->
-                    new Plan.Read(
-                        key,
-                        (Plan.MetadataView)
-                            (read, reading) -> {
-                              watched.onWatched(read, reading);
-                              return Reply.OK;
-                            }))
+            .map(key ->
+                new Plan.Read(
+                    key,
+                    (Plan.MetadataView)
+                        (read, reading) -> {
+                          watched.onWatched(read, reading);
+                          return Reply.OK;
+                        }))
             .toList();
     return new Plan.Each(reads, Join.OK, "watched");
   }

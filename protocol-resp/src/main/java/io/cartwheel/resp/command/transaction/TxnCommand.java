@@ -58,10 +58,9 @@ record TxnCommand(CommandTable table) implements CompoundHandler {
   public boolean reachesBeyondKeys(byte[][] argv) {
     try {
       return TxnItems.parse(argv, table).writes().stream()
-          .anyMatch(
-              write ->
-                  write.spec().orderOf(write.argv()) != CommandSpec.Order.KEYS
-                      || write.spec().acrossDatabases() != null);
+          .anyMatch(write ->
+              write.spec().orderOf(write.argv()) != CommandSpec.Order.KEYS
+                  || write.spec().acrossDatabases() != null);
     } catch (ReplyException wrong) {
       return false;
     }

@@ -74,9 +74,8 @@ final class StreamType extends CollectionType {
     Elements state = key.elements(kind);
     return latest.stream()
         .map(Element::name)
-        .map(
-            name ->
-                new Element(name, requireNonNull(StreamState.merged(name, state.versions(name)))))
+        .map(name ->
+            new Element(name, requireNonNull(StreamState.merged(name, state.versions(name)))))
         .toList();
   }
 

@@ -80,9 +80,8 @@ public record ScriptReport(
   static ScriptReport read(ByteReader in) {
     return new ScriptReport(
         in.readVarint(),
-        in.readList(
-            one ->
-                new Tally(one.readString(), one.readVarint(), one.readVarint(), one.readVarint())),
+        in.readList(one ->
+            new Tally(one.readString(), one.readVarint(), one.readVarint(), one.readVarint())),
         in.readList(one -> new SlowCommand(one.readList(ByteReader::readBytes), one.readVarint())),
         in.readList(one -> accessOf(one.readByte())),
         null);

@@ -160,11 +160,10 @@ public sealed interface UpdateResult {
     @Override
     public UpdateResult published(Iterator<Integer> receivers) {
       List<UpdateResult> after = new ArrayList<>(results);
-      after.replaceAll(
-          one ->
-              receivers.hasNext() && one instanceof WithMessages step
-                  ? step.published(receivers)
-                  : one);
+      after.replaceAll(one ->
+          receivers.hasNext() && one instanceof WithMessages step
+              ? step.published(receivers)
+              : one);
       return new Sequence(after, times);
     }
 

@@ -48,19 +48,18 @@ public final class KeyspaceScan {
       BiConsumer<ScanPage, Runnable> onPage,
       Consumer<@Nullable Failure> done) {
     long[] next = {first.from()};
-    AsyncLoop.run(
-        again ->
-            scan.accept(
-                first.startingAt(next[0]),
-                page -> {
-                  if (page.failure() != null) {
-                    done.accept(page.failure());
-                    return;
-                  }
-                  next[0] = page.value().next();
-                  onPage.accept(
-                      page.value(), isLast(next[0], first.to()) ? () -> done.accept(null) : again);
-                }));
+    AsyncLoop.run(again ->
+        scan.accept(
+            first.startingAt(next[0]),
+            page -> {
+              if (page.failure() != null) {
+                done.accept(page.failure());
+                return;
+              }
+              next[0] = page.value().next();
+              onPage.accept(
+                  page.value(), isLast(next[0], first.to()) ? () -> done.accept(null) : again);
+            }));
   }
 
   /** Whether the walk to {@code to} ends with the page that gave {@code next}. */

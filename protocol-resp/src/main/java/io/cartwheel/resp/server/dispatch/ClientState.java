@@ -226,11 +226,10 @@ public final class ClientState implements Client, Receiver {
 
   @Override
   public void disconnect() {
-    run(
-        () -> {
-          subscriptions.end();
-          connection.disconnect();
-        });
+    run(() -> {
+      subscriptions.end();
+      connection.disconnect();
+    });
   }
 
   @Override
@@ -246,11 +245,10 @@ public final class ClientState implements Client, Receiver {
   void resume(Runnable task) {
     connection
         .loop()
-        .execute(
-            () -> {
-              task.run();
-              connection.await();
-            });
+        .execute(() -> {
+          task.run();
+          connection.await();
+        });
   }
 
   @Override

@@ -136,11 +136,10 @@ final class RunningCalls implements PendingCall.Host {
     if (!longReplyBytes.isExceededBy(bytes) || !call.isRead() || call.budgetBytes > 0) {
       scheduler.loop.handOver(() -> onReply(call, reply));
     } else if (scheduler.budget.takeAhead(bytes)) {
-      scheduler.loop.execute(
-          () -> {
-            onMemory(call, bytes);
-            onReply(call, reply);
-          });
+      scheduler.loop.execute(() -> {
+        onMemory(call, bytes);
+        onReply(call, reply);
+      });
     } else {
       scheduler.loop.execute(() -> onReplyOverBudget(call, bytes));
     }
@@ -309,13 +308,12 @@ final class RunningCalls implements PendingCall.Host {
   /** Forgets the calls that have not begun: they never will. */
   void drop() {
     isDropped = true;
-    replies.dropUnbegun(
-        call -> {
-          budget.forget(call);
-          if (call.state() == State.BY_ITEMS) {
-            release(call.items());
-          }
-        });
+    replies.dropUnbegun(call -> {
+      budget.forget(call);
+      if (call.state() == State.BY_ITEMS) {
+        release(call.items());
+      }
+    });
     collected.drop();
   }
 }

@@ -74,14 +74,13 @@ public final class PauseDetector {
 
   /** Runs the task on the loop, after the waking if there is one. From any thread. */
   public void whenAwake(Runnable task) {
-    loop.execute(
-        () -> {
-          if (isWaking()) {
-            waiting.add(task);
-          } else {
-            task.run();
-          }
-        });
+    loop.execute(() -> {
+      if (isWaking()) {
+        waiting.add(task);
+      } else {
+        task.run();
+      }
+    });
   }
 
   private void tick(BooleanSupplier isClosed) {

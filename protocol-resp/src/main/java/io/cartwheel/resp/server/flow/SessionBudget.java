@@ -38,11 +38,10 @@ public final class SessionBudget {
     this.incompleteBytes = incompleteBytes;
     this.onTurn =
         none ->
-            scheduler.loop.execute(
-                () -> {
-                  awaitsTurn = false;
-                  resume.run();
-                });
+            scheduler.loop.execute(() -> {
+              awaitsTurn = false;
+              resume.run();
+            });
   }
 
   /** What this connection takes. From any thread, as of some moment. */

@@ -97,17 +97,16 @@ public final class SessionInput implements ClientBudget.Taker {
   /** There is room for the long word that comes next. From any thread. */
   @Override
   public void onCapacity(long bytes) {
-    loop.execute(
-        () -> {
-          if (ended && parsedAll) {
-            budget.refuse(bytes);
-          } else {
-            wordWaits = false;
-            budget.onTaken(bytes);
-            decoder.takeLongWord();
-            onCapacity.run();
-          }
-        });
+    loop.execute(() -> {
+      if (ended && parsedAll) {
+        budget.refuse(bytes);
+      } else {
+        wordWaits = false;
+        budget.onTaken(bytes);
+        decoder.takeLongWord();
+        onCapacity.run();
+      }
+    });
   }
 
   public byte[][] command() {

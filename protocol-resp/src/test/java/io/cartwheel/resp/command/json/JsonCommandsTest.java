@@ -85,14 +85,14 @@ class JsonCommandsTest {
     new JsonSession(3)
         .expect(
             """
-        JSON.SET k $ [1,1.5,"a"] -> +OK
-        JSON.NUMMULTBY k $[*] 3  -> (:3 ,4.5 nil)
-        JSON.NUMPOWBY k [0] 2    -> (:9)
-        JSON.TYPE k $[*]         -> ((integer number string))
-        JSON.TYPE k              -> (array)
-        JSON.TYPE none           -> (nil)
-        JSON.GET k               -> [9,4.5,"a"]
-        """);
+            JSON.SET k $ [1,1.5,"a"] -> +OK
+            JSON.NUMMULTBY k $[*] 3  -> (:3 ,4.5 nil)
+            JSON.NUMPOWBY k [0] 2    -> (:9)
+            JSON.TYPE k $[*]         -> ((integer number string))
+            JSON.TYPE k              -> (array)
+            JSON.TYPE none           -> (nil)
+            JSON.GET k               -> [9,4.5,"a"]
+            """);
   }
 
   @Test

@@ -120,9 +120,8 @@ class JsonInputTest {
             3,
             "$[?(@=~'(')]",
             8)
-        .forEach(
-            (path, position) ->
-                assertRefused("path at position " + position + ":", "JSON.DEL", "k", path));
+        .forEach((path, position) ->
+            assertRefused("path at position " + position + ":", "JSON.DEL", "k", path));
     assertRefused("position 3", "JSON.MGET", "none", "$.");
   }
 

@@ -75,12 +75,11 @@ class FanoutTest {
           8,
           (index, end) -> {
             most.accumulateAndGet(open.incrementAndGet(), Math::max);
-            threads.execute(
-                () -> {
-                  written[index]++;
-                  open.decrementAndGet();
-                  end.run();
-                });
+            threads.execute(() -> {
+              written[index]++;
+              open.decrementAndGet();
+              end.run();
+            });
           },
           done::countDown);
       assertTrue(done.await(20, TimeUnit.SECONDS));

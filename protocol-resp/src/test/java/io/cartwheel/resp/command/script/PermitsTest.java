@@ -18,11 +18,10 @@ class PermitsTest {
     List<Integer> waiters = IntStream.range(0, 50_000).boxed().toList();
     assertTrue(permits.tryAcquire());
     for (Integer waiter : waiters) {
-      permits.acquire(
-          () -> {
-            served.add(waiter);
-            permits.release();
-          });
+      permits.acquire(() -> {
+        served.add(waiter);
+        permits.release();
+      });
     }
     assertEquals(List.of(), served);
 

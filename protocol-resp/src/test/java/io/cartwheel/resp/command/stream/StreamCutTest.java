@@ -177,12 +177,11 @@ class StreamCutTest {
     third.line("XDEL s 9");
     right.coordinator.learnFrom(left.coordinator);
 
-    deletion.forEach(
-        (id, row) -> {
-          if (row.siblings().stream().noneMatch(one -> one.isLive(third.clock.wallMillis()))) {
-            right.coordinator.learn(id, row);
-          }
-        });
+    deletion.forEach((id, row) -> {
+      if (row.siblings().stream().noneMatch(one -> one.isLive(third.clock.wallMillis()))) {
+        right.coordinator.learn(id, row);
+      }
+    });
 
     assertEquals(List.of("v1", "v3"), found(VALUE, right.line("XRANGE s - +")));
     assertTrue(right.line("XADD s 9 f v4").startsWith("-ERR The ID specified in XADD is equal"));

@@ -11,12 +11,11 @@ class AsyncLoopTest {
   @Test
   void stepsThatEndAtOnce_doNotGrowTheStack() {
     AtomicInteger times = new AtomicInteger();
-    AsyncLoop.run(
-        again -> {
-          if (times.incrementAndGet() < MANY) {
-            again.run();
-          }
-        });
+    AsyncLoop.run(again -> {
+      if (times.incrementAndGet() < MANY) {
+        again.run();
+      }
+    });
     assertEquals(MANY, times.get());
   }
 }

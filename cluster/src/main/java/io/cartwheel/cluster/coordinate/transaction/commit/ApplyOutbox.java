@@ -98,14 +98,13 @@ final class ApplyOutbox {
     public void onReply(NodeName from, Message.Reply reply) {
       List<Integer> refused = reply instanceof AppliedAll all ? all.refused() : List.of();
       Message.Reply toOthers = reply instanceof AppliedAll ? new Verdict(reply.id(), true) : reply;
-      forEachWaiter(
-          (waiter, i) -> {
-            if (refused.contains(i)) {
-              waiter.sendAlone();
-            } else {
-              waiter.onReply(from, toOthers);
-            }
-          });
+      forEachWaiter((waiter, i) -> {
+        if (refused.contains(i)) {
+          waiter.sendAlone();
+        } else {
+          waiter.onReply(from, toOthers);
+        }
+      });
     }
 
     @Override

@@ -65,11 +65,10 @@ public final class CommitRecord {
       return slices.stream()
           .flatMap(Slice::entries)
           .map(keyspaces::of)
-          .map(
-              keyspace ->
-                  keyspace.n() < copies()
-                      ? keyspace.quorums(left).recordedUnderHigherN(w, former, left)
-                      : recorded)
+          .map(keyspace ->
+              keyspace.n() < copies()
+                  ? keyspace.quorums(left).recordedUnderHigherN(w, former, left)
+                  : recorded)
           .reduce(Quorum::and)
           .orElse(recorded);
     }
@@ -203,9 +202,8 @@ public final class CommitRecord {
      */
     public CommitRecord build(boolean isRemoval) {
       List<Share> built = new ArrayList<>(shares.size());
-      shares.forEach(
-          (id, share) ->
-              built.add(new Share(id.partition, share.w, share.build(id.copies, isRemoval))));
+      shares.forEach((id, share) ->
+          built.add(new Share(id.partition, share.w, share.build(id.copies, isRemoval))));
       return new CommitRecord(built, thresholds);
     }
   }

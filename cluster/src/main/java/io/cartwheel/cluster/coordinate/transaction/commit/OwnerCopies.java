@@ -48,11 +48,10 @@ public final class OwnerCopies extends Operation {
         holders.addAll(shard.ring().owners(share.partition(), share.copies()).committed());
       }
     }
-    holders.removeIf(
-        owner ->
-            !shard.health().isReachable(owner)
-                || shard.health().isImpaired(owner)
-                || shard.health().isLagging(owner));
+    holders.removeIf(owner ->
+        !shard.health().isReachable(owner)
+            || shard.health().isImpaired(owner)
+            || shard.health().isLagging(owner));
     awaited = holders.size() + 1;
     holders.forEach(owner -> new Copy(owner, storedChunks.applyAsInt(owner)).send());
     onCopyEnded();

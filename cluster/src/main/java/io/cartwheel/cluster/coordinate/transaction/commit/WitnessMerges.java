@@ -81,11 +81,10 @@ public final class WitnessMerges {
    */
   public List<NodeName> sendCopies(Attempt attempt, CommitRecord record, DataMove move) {
     List<NodeName> holders = new ArrayList<>(move.sourceOwners());
-    holders.removeIf(
-        owner ->
-            attempt.witnesses().contains(owner)
-                || !shard.health().isReachable(owner)
-                || shard.health().isImpaired(owner));
+    holders.removeIf(owner ->
+        attempt.witnesses().contains(owner)
+            || !shard.health().isReachable(owner)
+            || shard.health().isImpaired(owner));
     for (NodeName owner : holders) {
       Request request = new Request(owner, attempt.id(), record);
       Calls.Answer answer = request.isLocal() ? request::mergeLocally : request;

@@ -322,13 +322,12 @@ final class Holders {
     }
     onEnded(attempt);
     List<Held> broken = new ArrayList<>();
-    holder.byPartition.forEach(
-        (partition, locks) -> {
-          locks.values().stream().filter(which).forEach(broken::add);
-          if (locks.values().removeIf(which)) {
-            onBroken(partition, fate);
-          }
-        });
+    holder.byPartition.forEach((partition, locks) -> {
+      locks.values().stream().filter(which).forEach(broken::add);
+      if (locks.values().removeIf(which)) {
+        onBroken(partition, fate);
+      }
+    });
     holder.byPartition.values().removeIf(Map::isEmpty);
     forgetIfEmpty(attempt, holder);
     shard.metrics().transactions.brokenLocks.inc(broken.size());

@@ -124,11 +124,10 @@ final class CollectionExecutor extends CollectionOperation<PendingWrite> {
         && write.kind() == Write.Kind.PLAIN
         && drafts.stream()
             .flatMap(CollectionExecutor::valuesOf)
-            .anyMatch(
-                value ->
-                    value.time() > write.firstSent()
-                        && !value.isOf(write.request())
-                        && !value.isOf(PartialDelete.idFor(write)));
+            .anyMatch(value ->
+                value.time() > write.firstSent()
+                    && !value.isOf(write.request())
+                    && !value.isOf(PartialDelete.idFor(write)));
   }
 
   /** A reading leaves out the strings that a concurrent collection hides. */

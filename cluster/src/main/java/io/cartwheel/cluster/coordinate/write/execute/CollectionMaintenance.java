@@ -146,10 +146,9 @@ public final class CollectionMaintenance {
             result ->
                 shard
                     .loop()
-                    .execute(
-                        () ->
-                            onSettled(
-                                key, result.failure() == null && update.leftWork(result.value()))));
+                    .execute(() ->
+                        onSettled(
+                            key, result.failure() == null && update.leftWork(result.value()))));
   }
 
   private void settleInPipeline(EntryId key, MaintenanceUpdate update) {

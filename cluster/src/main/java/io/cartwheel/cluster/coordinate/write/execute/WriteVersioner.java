@@ -459,13 +459,12 @@ final class WriteVersioner {
     return pending.requester().update().traits().has(Trait.RESTORES_SIBLING)
         && !keys.get(k).newest
         && known[k].siblings().stream()
-            .anyMatch(
-                one ->
-                    one.form() == Sibling.Form.VALUE
-                        && one.type() == put.type()
-                        && one.expiryMillis() == put.expiryMillis()
-                        && one.valueBytes() == put.value().length
-                        && Arrays.equals(one.value(), put.value()));
+            .anyMatch(one ->
+                one.form() == Sibling.Form.VALUE
+                    && one.type() == put.type()
+                    && one.expiryMillis() == put.expiryMillis()
+                    && one.valueBytes() == put.value().length
+                    && Arrays.equals(one.value(), put.value()));
   }
 
   /**

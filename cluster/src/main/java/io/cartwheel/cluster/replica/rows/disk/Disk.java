@@ -178,14 +178,13 @@ public final class Disk {
 
   /** Runs a task on an I/O thread, once; a failure of the engine breaks the disk. */
   public void execute(Runnable task) {
-    io.execute(
-        () -> {
-          try {
-            task.run();
-          } catch (StorageException failure) {
-            fail(failure);
-          }
-        });
+    io.execute(() -> {
+      try {
+        task.run();
+      } catch (StorageException failure) {
+        fail(failure);
+      }
+    });
   }
 
   /**
@@ -201,29 +200,27 @@ public final class Disk {
   }
 
   private <T> void on(Executor threads, DiskWork<T> work, EventLoop loop, Consumer<T> then) {
-    threads.execute(
-        () -> {
-          if (isBroken()) {
-            return;
-          }
-          T result;
-          try {
-            result = work.run();
-          } catch (UnavailableException away) {
-            // Others need this thread meanwhile: the log is synced by one of them.
-            loop.schedule(AGAIN_MILLIS, () -> on(threads, work, loop, then));
-            return;
-          } catch (StorageException failure) {
-            fail(failure);
-            return;
-          }
-          loop.execute(
-              () -> {
-                if (!isBroken()) {
-                  then.accept(result);
-                }
-              });
-        });
+    threads.execute(() -> {
+      if (isBroken()) {
+        return;
+      }
+      T result;
+      try {
+        result = work.run();
+      } catch (UnavailableException away) {
+        // Others need this thread meanwhile: the log is synced by one of them.
+        loop.schedule(AGAIN_MILLIS, () -> on(threads, work, loop, then));
+        return;
+      } catch (StorageException failure) {
+        fail(failure);
+        return;
+      }
+      loop.execute(() -> {
+        if (!isBroken()) {
+          then.accept(result);
+        }
+      });
+    });
   }
 
   /**

@@ -122,18 +122,17 @@ public final class FreeSpace {
     // Before the disk: what is flushed in between then counts twice, rather than not at all.
     long waiting = waitingBytes.getAsLong();
     DiskSpace.Reading reading = disk.read();
-    loop.execute(
-        () -> {
-          if (reading != null) {
-            onRead(reading, waiting);
-          }
-          if (timer != null) {
-            timer.cancel();
-          }
-          timer = loop.schedule(PERIOD_MILLIS, this::look);
-          checkAtBytes.set(written + Math.min(allowanceBytes, Long.MAX_VALUE / 2));
-          listener.run();
-        });
+    loop.execute(() -> {
+      if (reading != null) {
+        onRead(reading, waiting);
+      }
+      if (timer != null) {
+        timer.cancel();
+      }
+      timer = loop.schedule(PERIOD_MILLIS, this::look);
+      checkAtBytes.set(written + Math.min(allowanceBytes, Long.MAX_VALUE / 2));
+      listener.run();
+    });
   }
 
   private void onRead(DiskSpace.Reading reading, long waiting) {

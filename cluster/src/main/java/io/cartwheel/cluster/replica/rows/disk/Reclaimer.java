@@ -291,20 +291,19 @@ public final class Reclaimer {
    * does not stop the node: if it has broken the engine, the next commit finds out.
    */
   private <T> void onIo(Supplier<T> work, Consumer<@Nullable T> then) {
-    io.execute(
-        () -> {
-          try {
-            T result = work.get();
-            isFailing = false;
-            loop.execute(() -> then.accept(result));
-          } catch (StorageException e) {
-            if (!isFailing) {
-              log.warn("cannot reclaim disk space for now: {}", e.getMessage());
-            }
-            isFailing = true;
-            loop.execute(() -> then.accept(null));
-          }
-        });
+    io.execute(() -> {
+      try {
+        T result = work.get();
+        isFailing = false;
+        loop.execute(() -> then.accept(result));
+      } catch (StorageException e) {
+        if (!isFailing) {
+          log.warn("cannot reclaim disk space for now: {}", e.getMessage());
+        }
+        isFailing = true;
+        loop.execute(() -> then.accept(null));
+      }
+    });
   }
 
   private long nowMillis() {

@@ -78,13 +78,12 @@ class SyncerTest {
   }
 
   private void write(String name) {
-    shard.loop.execute(
-        () ->
-            shard.rows.update(
-                List.of(key(name)),
-                before -> List.of(shard.overwritten(before.get(0), "v")),
-                Durability.BUFFERED,
-                () -> {}));
+    shard.loop.execute(() ->
+        shard.rows.update(
+            List.of(key(name)),
+            before -> List.of(shard.overwritten(before.get(0), "v")),
+            Durability.BUFFERED,
+            () -> {}));
     shard.time.settle();
   }
 }

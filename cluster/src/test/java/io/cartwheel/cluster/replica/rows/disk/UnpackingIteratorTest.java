@@ -95,11 +95,10 @@ class UnpackingIteratorTest {
     PackCodec.write(record, Pack.EMPTY.with(rows));
     put(packed, key, record.toByteArray());
     bounds.add(StorageKey.afterKeyOf(key));
-    rows.forEach(
-        (id, row) -> {
-          put(unpacked, id, RowCodec.encode(row));
-          addBoundsAround(id);
-        });
+    rows.forEach((id, row) -> {
+      put(unpacked, id, RowCodec.encode(row));
+      addBoundsAround(id);
+    });
   }
 
   private static void put(OneShard shard, EntryId id, byte[] record) {

@@ -28,16 +28,14 @@ class ColdRowsTest {
     stored("k", "0");
     shard.evict(key("k"));
 
-    shard.loop.execute(
-        () -> {
-          read("k");
-          append("k", "1");
-        });
-    shard.loop.execute(
-        () -> {
-          append("k", "2");
-          read("k");
-        });
+    shard.loop.execute(() -> {
+      read("k");
+      append("k", "1");
+    });
+    shard.loop.execute(() -> {
+      append("k", "2");
+      read("k");
+    });
     shard.time.settle();
     assertEquals(List.of(), log, "nothing before the load");
     shard.time.advanceMillis(10);
@@ -69,11 +67,10 @@ class ColdRowsTest {
     shard.evict(key("l"));
 
     shard.engine.readsLeft = 1;
-    shard.loop.execute(
-        () -> {
-          read("k");
-          read("l");
-        });
+    shard.loop.execute(() -> {
+      read("k");
+      read("l");
+    });
     shard.time.advanceMillis(60_000);
     assertEquals(0, shard.broken.size());
 
@@ -87,13 +84,12 @@ class ColdRowsTest {
     stored("k", "0");
     shard.evict(key("k"));
     shard.engine.readsLeft = 0;
-    shard.loop.execute(
-        () -> {
-          for (int i = 0; i < RowLookup.CROWD; i++) {
-            assertFalse(shard.rows.isStalled(), "after " + i);
-            read("k");
-          }
-        });
+    shard.loop.execute(() -> {
+      for (int i = 0; i < RowLookup.CROWD; i++) {
+        assertFalse(shard.rows.isStalled(), "after " + i);
+        read("k");
+      }
+    });
     shard.time.advanceMillis(1_000);
     assertTrue(shard.rows.isStalled());
 
@@ -112,12 +108,11 @@ class ColdRowsTest {
     shard.evict(key("c"));
 
     // The first makes "a" wait for "b"; the second changes "a" when "b" is there, before "c" is.
-    shard.loop.execute(
-        () -> {
-          appendAll(List.of("a", "b"), "1");
-          appendAll(List.of("a", "c"), "2");
-          read("a");
-        });
+    shard.loop.execute(() -> {
+      appendAll(List.of("a", "b"), "1");
+      appendAll(List.of("a", "c"), "2");
+      read("a");
+    });
     shard.time.advanceMillis(10);
 
     assertEquals("A12", text(shard.onDisk(key("a"))));
@@ -130,11 +125,10 @@ class ColdRowsTest {
   void operationFromAReader_queuesBehindWhatWaitsAlready() {
     stored("k", "0");
     shard.evict(key("k"));
-    shard.loop.execute(
-        () -> {
-          shard.rows.read(key("k"), row -> append("k", "late"));
-          append("k", "1");
-        });
+    shard.loop.execute(() -> {
+      shard.rows.read(key("k"), row -> append("k", "late"));
+      append("k", "1");
+    });
     shard.time.advanceMillis(10);
 
     assertEquals("01late", text(shard.onDisk(key("k"))));

@@ -100,13 +100,12 @@ public final class UnlockedAttempt extends Operation implements Run.Host {
       run.start();
       return;
     }
-    thread.execute(
-        () -> {
-          run.start();
-          if (run.hasCommittedOnThread()) {
-            shard.loop().execute(this::onEnded);
-          }
-        });
+    thread.execute(() -> {
+      run.start();
+      if (run.hasCommittedOnThread()) {
+        shard.loop().execute(this::onEnded);
+      }
+    });
   }
 
   @Override

@@ -34,18 +34,16 @@ public final class Turns {
     EventLoop loop = executor.shard().loop();
     executor
         .workers()
-        .execute(
-            () -> {
-              try {
-                work.run();
-                loop.execute(then);
-              } catch (RuntimeException defect) {
-                // It stops the node, as it would have on the loop.
-                loop.execute(
-                    () -> {
-                      throw defect;
-                    });
-              }
+        .execute(() -> {
+          try {
+            work.run();
+            loop.execute(then);
+          } catch (RuntimeException defect) {
+            // It stops the node, as it would have on the loop.
+            loop.execute(() -> {
+              throw defect;
             });
+          }
+        });
   }
 }

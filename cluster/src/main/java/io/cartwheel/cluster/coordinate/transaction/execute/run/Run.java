@@ -196,9 +196,8 @@ public final class Run<R> implements TransactionRun<R> {
   @Override
   public void fetch(Runnable ready) {
     Runnable resume = () -> guard(ready);
-    onLoop(
-        () ->
-            host.fetch(commands, needsWorker ? () -> executor.workers().execute(resume) : resume));
+    onLoop(() ->
+        host.fetch(commands, needsWorker ? () -> executor.workers().execute(resume) : resume));
   }
 
   @Override
@@ -277,17 +276,16 @@ public final class Run<R> implements TransactionRun<R> {
 
   private void end(boolean isCommit, Runnable outcome) {
     if (isEnded.compareAndSet(false, true)) {
-      onLoop(
-          () -> {
-            outcome.run();
-            if (!isCommit) {
-              reserve(0);
-            }
-            if (!isCommit && hasChanges()) {
-              workspace.abort(Abort.of(Abort.Cause.RERUN));
-            }
-            host.onEnded();
-          });
+      onLoop(() -> {
+        outcome.run();
+        if (!isCommit) {
+          reserve(0);
+        }
+        if (!isCommit && hasChanges()) {
+          workspace.abort(Abort.of(Abort.Cause.RERUN));
+        }
+        host.onEnded();
+      });
     }
   }
 

@@ -99,12 +99,10 @@ final class BatchSharing {
 
   private Map<Route, List<Part>> joinOwnerSets(Map<Route, List<Part>> byRoute) {
     Map<Route, List<Part>> joined = new LinkedHashMap<>();
-    byRoute.forEach(
-        (route, parts) ->
-            joined
-                .computeIfAbsent(
-                    maySpan(route) ? route.spanning() : route, any -> new ArrayList<>())
-                .addAll(parts));
+    byRoute.forEach((route, parts) ->
+        joined
+            .computeIfAbsent(maySpan(route) ? route.spanning() : route, any -> new ArrayList<>())
+            .addAll(parts));
     return joined;
   }
 
