@@ -49,7 +49,7 @@ class MixedLoadTest {
   }
 
   /** What the launcher must choose for a heap, and a size of values that wastes much. */
-  private enum Collector {
+  enum Collector {
     PARALLEL("-XX:+UseParallelGC", 512, MIB),
     G1("-XX:G1HeapRegionSize=16m", 2_048, 8 * MIB),
     G1_WITH_LARGE_REGIONS("-XX:G1HeapRegionSize=32m", 4_096, 11 * MIB);
