@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @MigrationFixture.OneNode
 @NullMarked
 class SecondImportTest extends SourceFixture {
-  private enum Mode {
+  enum Mode {
     PSYNC,
     SCAN,
     FILE
