@@ -79,21 +79,19 @@ class LauncherScriptTest {
 
   @ParameterizedTest
   @CsvSource({
-    "17, -Xmx1g, -XX:+UseParallelGC",
-    "17, -Xmx2g, -XX:+UseG1GC",
-    "17, -Xmx8g, -XX:+UseG1GC",
-    "17, -Xmx8g -Xmx512m, -XX:+UseParallelGC",
-    "17, -XX:MaxRAM=8g -XX:MaxRAMPercentage=50, -XX:+UseG1GC",
-    "17, @options, -XX:+UseG1GC",
-    "17, -Xmx2g -XX:-UseG1GC, -XX:+UseParallelGC -XX:-UseG1GC",
-    "25, -Xmx2g, -XX:+UseG1GC",
-    "25, -Xmx4g, -XX:+UseG1GC",
-    "25, -Xmx4g -XX:+UseZGC, -XX:+UseZGC"
+    "-Xmx1g, -XX:+UseParallelGC",
+    "-Xmx2g, -XX:+UseG1GC",
+    "-Xmx8g, -XX:+UseG1GC",
+    "-Xmx8g -Xmx512m, -XX:+UseParallelGC",
+    "-XX:MaxRAM=8g -XX:MaxRAMPercentage=50, -XX:+UseG1GC",
+    "@options, -XX:+UseG1GC",
+    "-Xmx2g -XX:-UseG1GC, -XX:+UseParallelGC -XX:-UseG1GC",
+    "-Xmx4g, -XX:+UseG1GC",
+    "-Xmx4g -XX:+UseZGC, -XX:+UseZGC"
   })
-  void collectorOfAServer_dependsOnTheHeap(int jdk, String options, String expected)
-      throws Exception {
+  void collectorOfAServer_dependsOnTheHeap(String options, String expected) throws Exception {
     Files.writeString(home.resolve("options"), "-Xmx3g # not -Xmx1g\n");
-    javaThatKnowsItsHeap(jdk);
+    javaThatKnowsItsHeap();
     assertEquals(expected, collectorsOf(launch("server", Map.of("CARTWHEEL_JAVA_OPTS", options))));
   }
 
@@ -107,7 +105,7 @@ class LauncherScriptTest {
   })
   void oldGeneration_isEnlargedForFullCaches_unlessTheUserOrG1SizesIt(
       String command, String options, boolean isEnlarged) throws Exception {
-    javaThatKnowsItsHeap(17);
+    javaThatKnowsItsHeap();
 
     Ended ended = launch(command, Map.of("CARTWHEEL_JAVA_OPTS", options));
 
@@ -117,7 +115,7 @@ class LauncherScriptTest {
   /** The JVM reads this variable before its command line, where the launcher's option would win. */
   @Test
   void pauseGoalOfTheUser_isNotOverridden() throws Exception {
-    javaThatKnowsItsHeap(17);
+    javaThatKnowsItsHeap();
     Ended ended = launch("server", Map.of("JAVA_TOOL_OPTIONS", "-Xmx2g -XX:MaxGCPauseMillis=20"));
     assertEquals("-XX:+UseG1GC", collectorsOf(ended));
     assertTrue(
@@ -125,14 +123,12 @@ class LauncherScriptTest {
         ended.toString());
   }
 
-  private void javaThatKnowsItsHeap(int jdk) throws Exception {
+  private void javaThatKnowsItsHeap() throws Exception {
     program(
         "java",
         "case \"$*\" in *PrintFlagsFinal*) exec '%s/bin/java' \"$@\";; esac\n"
                 .formatted(System.getProperty("java.home"))
-            + "echo 'version \""
-            + jdk
-            + "\"'; printf '%s\\n' \"$@\"");
+            + "echo 'version \"25\"'; printf '%s\\n' \"$@\"");
   }
 
   private static String collectorsOf(Ended ended) {

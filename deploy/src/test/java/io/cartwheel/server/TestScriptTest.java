@@ -123,7 +123,7 @@ class TestScriptTest {
         List.of("redis-cli", "redis-server", "npm", "git", "openssl", "kill", "shellcheck")) {
       system.program("bin/" + tool, "");
     }
-    system.program("bin/node", "echo 20");
+    system.program("bin/node", "echo 26");
     system.write("deploy/src/test/browser/package-lock.json", "");
     system.write("conformance-tests/src/test/node/package-lock.json", "");
     system.write("conformance-tests/src/test/apps/node/package-lock.json", "");

@@ -183,6 +183,8 @@ public final class TestNode {
             "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",
             "-XX:+ExitOnOutOfMemoryError",
+            // The JVM reports as an error that its base archive was made without the next option.
+            "-Xlog:cds=off",
             "--enable-native-access=ALL-UNNAMED",
             "--sun-misc-unsafe-memory-access=allow",
             "-Dio.netty.noUnsafe=false"));
