@@ -17,15 +17,24 @@ public final class NodeName implements Comparable<NodeName> {
    * @throws IllegalArgumentException if it is not 1 to 255 printable ASCII characters
    */
   public NodeName(String value) {
-    if (value.isEmpty()
-        || value.length() > 255
-        || !value.chars().allMatch(c -> c > ' ' && c < 127 && c != ',')) {
+    if (value.isEmpty() || value.length() > 255 || !hasOnlyAllowedCharacters(value)) {
       throw new IllegalArgumentException(
           "node name '" + value + "': 1 to 255 printable ASCII characters, no space, no comma");
     }
     // Names are compared for every message, and most that are equal are then the same object.
     this.value = value.intern();
     this.hash = value.hashCode();
+  }
+
+  /** No stream, because decoding a message checks each name in it. */
+  private static boolean hasOnlyAllowedCharacters(String value) {
+    for (int i = 0; i < value.length(); i++) {
+      char c = value.charAt(i);
+      if (c <= ' ' || c >= 127 || c == ',') {
+        return false;
+      }
+    }
+    return true;
   }
 
   public String value() {

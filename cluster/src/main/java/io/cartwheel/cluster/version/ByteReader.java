@@ -179,17 +179,17 @@ public final class ByteReader {
   /** UTF-8 text after its length. */
   public String readString() {
     int length = readCount(1);
-    try {
-      String text =
-          StandardCharsets.UTF_8
-              .newDecoder()
-              .decode(ByteBuffer.wrap(bytes, position, length))
-              .toString();
-      position += length;
-      return text;
-    } catch (CharacterCodingException e) {
-      throw new MalformedException("text that is not UTF-8");
+    String text = new String(bytes, position, length, StandardCharsets.UTF_8);
+    // That constructor turns malformed bytes into U+FFFD, so only such a text needs a decoder.
+    if (text.indexOf('\uFFFD') >= 0) {
+      try {
+        StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes, position, length));
+      } catch (CharacterCodingException e) {
+        throw new MalformedException("text that is not UTF-8");
+      }
     }
+    position += length;
+    return text;
   }
 
   /** Throws if bytes are left. */

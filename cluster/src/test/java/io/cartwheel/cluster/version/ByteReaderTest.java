@@ -13,6 +13,13 @@ import org.junit.jupiter.api.Test;
 class ByteReaderTest {
 
   @Test
+  void replacementCharacter_isValidText() {
+    byte[] bytes = new ByteWriter().writeString("a\uFFFD").toByteArray();
+
+    assertEquals("a\uFFFD", new ByteReader(bytes).readString());
+  }
+
+  @Test
   void whatWasWritten_isRead() {
     ByteWriter out = new ByteWriter(0);
     out.writeByte(200)
