@@ -102,7 +102,7 @@ class DoctorFindingsTest extends GatewayFixture {
     await(() -> ask(old, "RING JOIN fresh"), "^OK");
     assertEquals("OK", ask(old, "RING COMMIT"));
     await(() -> ask(fresh, "INFO ring"), "(?s)members:2.*seed_nodes:old");
-    assertFalse(doctor(fresh, "members").contains("seeds"));
+    assertFalse(doctor(serving(fresh), "members").contains("seeds"));
 
     await(() -> ask(old, "RING LEAVE old"), "^OK");
     await(() -> ask(old, "RING COMMIT"), "^OK");

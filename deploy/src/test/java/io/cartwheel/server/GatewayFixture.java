@@ -71,7 +71,7 @@ abstract class GatewayFixture {
     return "cluster.seeds=127.0.0.1:" + (node.port() + 10_000);
   }
 
-  private static OneNode serving(OneNode node) throws Exception {
+  static OneNode serving(OneNode node) throws Exception {
     await(() -> HttpCall.get(node.httpPort(), "/health/ready").body(), "^ok");
     return node;
   }
