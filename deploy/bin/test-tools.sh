@@ -153,6 +153,7 @@ install_server() { # name, version
 # Where the system's Node.js is older than 26, npm has one.
 need_node() {
   if [ "$(node -p 'parseInt(process.versions.node)')" -lt 26 ]; then
+    ! has apt-get || exists '/usr/lib/*/libatomic.so.1' || install_now "libatomic, for Node.js 26" libatomic1
     [[ $("$tools/node/node_modules/.bin/node" --version 2>/dev/null) = v26.* ]] ||
       npm install --loglevel=error --no-audit --no-fund --prefix "$tools/node" node@26.15.1 ||
       die 3 "npm could not install Node.js 26; install it, or a later one"

@@ -64,6 +64,13 @@ run_apt() {
   hash -r
 }
 
+# Fails if apt cannot tell, as in a new container whose package lists only root can fetch.
+apt_lacks() { # package
+  has apt-cache || return 1
+  ! can_apt || apt-get update -q >/dev/null 2>&1
+  [ -n "$(apt-get indextargets)" ] && ! apt-cache show "$1" >/dev/null 2>&1
+}
+
 install_now() { # name of the tool, Debian packages...
   require "$@"
   install_missing
@@ -84,7 +91,7 @@ require_jdk() {
   [ -z "${JAVA_HOME:-}" ] ||
     die 3 "JAVA_HOME is '$JAVA_HOME', which holds no JDK 25 or later; set it to one that does, or unset it"
   # Debian 12 has no such package, and asking for one would keep apt from installing the others.
-  if has apt-cache && [ -n "$(apt-cache pkgnames)" ] && ! apt-cache show "$jdk_package" >/dev/null 2>&1; then
+  if apt_lacks "$jdk_package"; then
     require "a JDK, version 25 or later, such as Temurin; apt has no $jdk_package"
   else
     require "a JDK, version 25 or later" "$jdk_package"

@@ -50,7 +50,17 @@ class ToolchainScriptTest {
     system.installJdk();
     system.program("bin/java", "echo 'version \"21\"'");
     system.program("bin/id", "echo 0");
-    system.program("bin/apt-get", "[ \"$1\" != install ] || cp jdk/bin/java bin");
+    // As in a new container, apt knows of no package before an update.
+    system.program("bin/apt-cache", "[ -f lists ]");
+    system.program(
+        "bin/apt-get",
+        """
+        case $1 in
+          update) touch lists ;;
+          indextargets) echo main ;;
+          install) cp jdk/bin/java bin ;;
+        esac
+        """);
 
     assertEquals(
         new Result(0, "cartwheel: installing openjdk-25-jdk-headless\n"),
@@ -60,8 +70,8 @@ class ToolchainScriptTest {
   @Test
   void root_whoseAptLacksJdk25_isToldToInstallOne() throws Exception {
     system.program("bin/id", "echo 0");
-    system.program("bin/apt-get", "");
-    system.program("bin/apt-cache", "[ \"$1\" = pkgnames ] && echo openjdk-17-jdk-headless");
+    system.program("bin/apt-get", "echo main");
+    system.program("bin/apt-cache", "exit 100");
 
     Result result = system.run(". deploy/bin/toolchain.sh; need_jdk");
 
