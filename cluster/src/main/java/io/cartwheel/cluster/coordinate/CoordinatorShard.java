@@ -301,7 +301,7 @@ public final class CoordinatorShard implements ShardService {
 
   /** The same for the requests that may still follow the keyspaces from before a step. */
   public void afterRequestsOfOldKeyspaces(Runnable task) {
-    loop().execute(() -> await(shard.underWay().watchForKeyspaceStep(), task));
+    loop().execute(() -> await(Operation.watchForKeyspaceStep(shard.underWay()), task));
   }
 
   /**

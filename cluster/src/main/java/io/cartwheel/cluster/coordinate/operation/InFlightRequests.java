@@ -63,11 +63,6 @@ public final class InFlightRequests {
     };
   }
 
-  /** The same for the operations that must end before a gateway acknowledges a keyspace step. */
-  public BooleanSupplier watchForKeyspaceStep() {
-    return watchAll(Operation.class, Operation::onKeyspaceStep);
-  }
-
   private boolean isUnderWay(Running one) {
     return one.place < running.size() && running.get(one.place) == one;
   }

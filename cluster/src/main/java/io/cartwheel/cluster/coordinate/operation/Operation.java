@@ -5,6 +5,7 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.Calls;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 
@@ -46,8 +47,13 @@ public abstract class Operation extends InFlightRequests.Running implements Merg
     return true;
   }
 
+  /** Returns what tells whether the operations that delay a gateway's keyspace step have ended. */
+  public static BooleanSupplier watchForKeyspaceStep(InFlightRequests underWay) {
+    return underWay.watchAll(Operation.class, Operation::onKeyspaceStep);
+  }
+
   /** This gateway has learned of a step; returns whether its acknowledgement waits for this. */
-  final boolean onKeyspaceStep() {
+  private boolean onKeyspaceStep() {
     delaysLeases = isBounded() && dependsOnKeyspaces();
     return delaysLeases;
   }
