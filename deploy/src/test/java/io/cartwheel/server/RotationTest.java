@@ -74,9 +74,12 @@ class RotationTest extends RotationFixture {
     ask(gateways.get(0), "SET", "later", "1");
     assertNotEquals("", refuses(lost, "GET", "later"));
     assertFalse(FileTree.read(lost.etc).toString().contains(credentials().secret().current()));
+    // Both have the old secret. Once they have connected, only --force would part them again.
+    lost.stop();
     down.start();
     assertContains(rotate("status", 1), "member " + down.folder() + " lacks the new secret");
     rotate("secret --finish", 0);
+    lost.start();
     // The gateway has turned out to be in good hands.
     CliRun.of("init --add --gateways 127.0.0.1:" + lost.port, "--out", shop).text();
     install(gateways);
