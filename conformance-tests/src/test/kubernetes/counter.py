@@ -18,6 +18,8 @@ from http.server import BaseHTTPRequestHandler, HTTPServer
 from urllib.parse import parse_qsl, urlsplit
 
 import redis
+from redis.backoff import NoBackoff
+from redis.retry import Retry
 
 HOST = sys.argv[1]
 TLS = {"ssl": True, "ssl_ca_certs": sys.argv[2], "ssl_check_hostname": True} if len(sys.argv) > 2 else {}
@@ -28,7 +30,8 @@ BATCH = 200
 def connect(host):
     """One connection without retries, so that no failure stays hidden."""
     return redis.Redis(host, password=os.environ["PASSWORD"], socket_connect_timeout=5, socket_timeout=30,
-                       single_connection_client=True, decode_responses=True, **(TLS if host == HOST else {}))
+                       retry=Retry(NoBackoff(), 0), single_connection_client=True, decode_responses=True,
+                       **(TLS if host == HOST else {}))
 
 
 def log(text):
