@@ -10,6 +10,7 @@ import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.setup.Credentials;
 import io.cartwheel.server.setup.Rotating;
 import io.cartwheel.server.tls.CaBundle;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -85,6 +86,34 @@ class RotationTest extends RotationFixture {
     install(gateways);
     awaitWholeCluster();
     rotate("status", 0);
+  }
+
+  @Test
+  void lostGateway_atAMemberThatMissedTheRotation_isDisconnectedByTheAdvisedForce()
+      throws Exception {
+    TestMachine lost = gateways.get(1);
+    TestMachine down = members.get(2);
+    CliRun.of("init --remove " + lost.folder(), "--out", shop).text();
+    down.stop();
+    rotate("secret", 0);
+    install(gateways.subList(0, 1));
+    rotate("secret --finish --force", 0);
+    down.start();
+    // Until it drops the old secret, the member serves both the cluster and the lost gateway.
+    ask(down, "CONFIG", "SET", "cluster.secret", credentials().secret().current());
+    await(() -> hasGateway(down, lost));
+
+    assertContains(rotate("secret --finish", 1), "to disconnect that node, give --force");
+    rotate("secret --finish --force", 0);
+
+    await(() -> !hasGateway(down, lost) && refuses(down, "RING", "OKTOSTOP").isEmpty());
+    assertNotEquals("", refuses(lost, "GET", "any"));
+  }
+
+  private boolean hasGateway(TestMachine member, TestMachine gateway) throws IOException {
+    return ask(member, "INFO", "gateways")
+        .lines()
+        .anyMatch(line -> line.contains(gateway.folder()) && line.contains("reachable=yes"));
   }
 
   @Test

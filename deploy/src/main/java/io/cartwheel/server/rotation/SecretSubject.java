@@ -19,6 +19,9 @@ import java.util.stream.Stream;
 final class SecretSubject implements Subject {
   private static final List<String> SAVE = List.of("CONFIG", "REWRITE");
 
+  /** How a member's refusal begins when a connected peer lacks the secrets. */
+  private static final String LOSES_PEER = "the node would lose";
+
   @Override
   public String word() {
     return "secret";
@@ -71,7 +74,13 @@ final class SecretSubject implements Subject {
       // From now on one install finishes a gateway.
       site.directory().save(site.credentials().withSecretAt(Stage.SWITCHED));
     }
-    return failures;
+    return failures.stream().map(SecretSubject::withAdvice).toList();
+  }
+
+  private static String withAdvice(String failure) {
+    return failure.contains(LOSES_PEER)
+        ? failure + "; to disconnect that node, give --force"
+        : failure;
   }
 
   private static List<String> configSet(boolean locksOut, String... pairs) {
