@@ -1,39 +1,36 @@
 package io.cartwheel.server;
 
-import static java.util.stream.Collectors.joining;
-
 import io.cartwheel.server.cli.Cli;
 import io.cartwheel.server.cli.Salvager;
-import io.cartwheel.server.settings.SettingSources;
-import io.cartwheel.server.settings.Settings;
 import io.cartwheel.server.support.NeutralLocale;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
 
 /**
- * Two nodes that serve together for a moment, in a directory of their own. The JVM that runs them
+ * Lets a {@link TrialCluster} serve for a moment, in a directory of its own. The JVM that runs it
  * archives the classes that a node needs ({@code -XX:ArchiveClassesAtExit}), so that nodes start
- * faster.
+ * faster, and answer their first commands sooner.
  */
 final class TrialRun {
-  private static final int NODES = 2;
   private static final int TIMEOUT_MILLIS = 20_000;
 
-  /** So many that each node coordinates some of them for the other. */
-  private static final int KEYS = 32;
+  /** So many that each node coordinates some of them for the others. */
+  private static final int KEYS = 16;
+
+  private static final List<String> PREFIXES = List.of("", TrialCluster.EVENTUAL_PREFIX);
+  private static final String KEY_COMMANDS =
+      "INCR %1$s:number\r\nSET %1$s value EX 100\r\nGET %1$s\r\nDEL %1$s\r\n";
 
   private TrialRun() {}
 
@@ -53,6 +50,9 @@ final class TrialRun {
     Path directory = Files.createTempDirectory("cartwheel-trial");
     try {
       serveIn(directory);
+    } catch (SocketTimeoutException e) {
+      // A busy machine starves this JVM. An archive of the classes so far is better than none.
+      LoggerFactory.getLogger(TrialRun.class).warn("the trial ends early: {}", e.getMessage());
     } finally {
       Files.delete(directory);
     }
@@ -61,71 +61,38 @@ final class TrialRun {
   /** Leaves nothing in the directory. */
   static void serveIn(Path parent) throws IOException {
     Path directory = Files.createDirectory(parent.resolve("data"));
-    List<Integer> ports = new ArrayList<>();
-    List<Integer> peerPorts = new ArrayList<>();
-    for (int i = 0; i < NODES; i++) {
-      ports.add(freePort());
-      peerPorts.add(freePort());
-    }
-
-    List<Server> servers = new ArrayList<>();
-    try {
-      for (int i = 0; i < NODES; i++) {
-        Path file = directory.resolve("node-" + i + ".conf");
-        Files.writeString(
-            file,
-            "cartwheel {\n  cluster.seeds = ["
-                + peerPorts.stream()
-                    .map(port -> "\"127.0.0.1:" + port + "\"")
-                    .collect(joining(", "))
-                + "]\n  node.data-dir = \""
-                + directory.resolve("node-" + i)
-                + "\"\n  resp { port = "
-                + ports.get(i)
-                + ", cluster-port = 0 }\n  peer.port = "
-                + peerPorts.get(i)
-                + "\n}\n");
-        SettingSources sources = new SettingSources();
-        sources.addFile(file);
-        sources.addEnvironment(Map.of());
-        servers.add(Server.start(new Settings(sources.texts()), file.toString()));
-      }
-      for (int port : ports) {
-        awaitService(port);
+    try (TrialCluster cluster = new TrialCluster(directory)) {
+      cluster.start();
+      for (int port : cluster.clientPorts()) {
+        awaitService(port, cluster.password());
       }
     } finally {
-      servers.forEach(Server::close);
       delete(directory);
     }
   }
 
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
-  }
-
-  /** A node refuses keys until it has a ring. */
-  private static void awaitService(int port) throws IOException {
+  /** A member refuses keys until it has a ring, and a gateway until it has a lease. */
+  private static void awaitService(int port, String password) throws IOException {
     long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS);
-    while (!converse(port).contains("+OK\r\n$5\r\nvalue\r\n")) {
+    while (converse(port, password).lines().filter("value"::equals).count()
+        < KEYS * PREFIXES.size()) {
       if (System.nanoTime() - deadline > 0) {
-        throw new IOException("the node does not serve");
+        throw new SocketTimeoutException("the node does not serve");
       }
     }
   }
 
   /** What most clients begin with, and some reads and writes. */
-  private static String converse(int port) throws IOException {
-    StringBuilder commands = new StringBuilder("PING\r\nINFO\r\nCLUSTER SLOTS\r\n");
+  private static String converse(int port, String password) throws IOException {
+    StringBuilder commands = new StringBuilder("AUTH " + password + "\r\n");
+    commands.append("PING\r\nINFO\r\nCLUSTER SLOTS\r\n");
     for (int key = 0; key < KEYS; key++) {
-      commands.append("INCR number:" + key + "\r\nSET key:" + key + " value EX 100\r\n");
-      commands.append("GET key:" + key + "\r\n");
+      for (String prefix : PREFIXES) {
+        commands.append(KEY_COMMANDS.formatted(prefix + key));
+      }
     }
-    commands.append("DEL key:0\r\nQUIT\r\n");
-    // Where nodes listen unless they are told otherwise; the loopback address may be that of IPv6.
-    InetAddress node = InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
-    try (Socket socket = new Socket(node, port)) {
+    commands.append("QUIT\r\n");
+    try (Socket socket = new Socket(TrialCluster.HOST, port)) {
       socket.setSoTimeout(TIMEOUT_MILLIS);
       socket.getOutputStream().write(commands.toString().getBytes(StandardCharsets.US_ASCII));
       return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
