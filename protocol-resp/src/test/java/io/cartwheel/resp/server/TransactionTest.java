@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.message.ForwardMessages;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.ring.Key;
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -117,17 +118,20 @@ class TransactionTest {
     "SET k 1, SET k 2, GET k",
     "SET k 1, DEL k, MGET other k",
     "HSET k f 1, HSET k f 2, HGET k f",
-    "SADD k a, SADD k b, SUNION other k"
+    "SADD k a, SADD k b, SUNION other k",
+    "SET transactional:k 1, SET transactional:k 2, MGET transactional:other transactional:k",
+    "SADD transactional:k a, SADD transactional:k b, EXISTS transactional:other transactional:k"
   })
   void readThatMissesTheWatchedVersion_makesExecDoNothing(String old, String newer, String read)
       throws Exception {
-    Key key = new Key(new byte[] {'k'});
+    String name = old.split(" ")[1];
+    Key key = new Key(name.getBytes(StandardCharsets.US_ASCII));
     client.send(old + "\r\n").line();
     Runnable staleReplicas = server.coordinator.restorerOf(key);
     client.send(newer + "\r\n").line();
     Runnable freshReplica = server.coordinator.restorerOf(key);
 
-    client.send("WATCH k\r\n").expect("+OK\r\n");
+    client.send("WATCH " + name + "\r\n").expect("+OK\r\n");
     staleReplicas.run();
     client.send(read + "\r\nECHO read\r\n");
     while (!client.line().equals("read")) {

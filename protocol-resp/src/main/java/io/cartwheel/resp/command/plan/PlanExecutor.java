@@ -262,15 +262,17 @@ public final class PlanExecutor {
   private void sendAtomically(
       List<? extends Plan.Single> parts, Consumer<Result<UpdateResult>> done) {
     AtomicParts update = AtomicParts.of(parts);
-    update.send(
-        coordinator,
-        caller,
-        update.keys(),
-        0,
+    Consumer<Result<UpdateResult>> noted =
         result -> {
           ledger.note(update.keys(), result);
           done.accept(result);
-        });
+        };
+    if (observer != null && update.isQuery()) {
+      // A step sees a collection as its transaction would write it, with a new dot.
+      VersionedQuery.send(coordinator, update.keys(), update, observer, noted);
+    } else {
+      update.send(coordinator, caller, update.keys(), 0, noted);
+    }
   }
 
   private Reply[] repliesTo(List<? extends Plan.Single> parts, List<UpdateResult> results) {
@@ -281,9 +283,7 @@ public final class PlanExecutor {
         i ->
             results.get(i) instanceof UpdateResult.Read found
                 ? growth.show(
-                    found.reading(),
-                    () ->
-                        replyToRead((Plan.Read) parts.get(i), new Result<>(found.reading(), null)))
+                    found.reading(), () -> show((Plan.Read) parts.get(i), found.reading()))
                 : results.get(i).reply());
     return replies;
   }
@@ -351,8 +351,12 @@ public final class PlanExecutor {
     if (observer != null) {
       observer.accept(read.key(), result.value());
     }
-    onLookedUp(read.key(), result.value().exists());
-    return read.view().of(read.key(), result.value());
+    return show(read, result.value());
+  }
+
+  private Reply show(Plan.Read read, Reading reading) {
+    onLookedUp(read.key(), reading.exists());
+    return read.view().of(read.key(), reading);
   }
 
   /**
