@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.transport;
 
+import io.cartwheel.cluster.transport.frame.HandshakeDeadline;
 import io.cartwheel.cluster.transport.frame.PeerChannel;
 import io.cartwheel.cluster.transport.frame.PeerTls;
 import io.cartwheel.cluster.transport.frame.TransportMetrics;
@@ -55,8 +56,9 @@ record Connector(
                 return;
               }
               channels.add(dialled.channel());
-              frames.settleWithin(
-                  settings.handshakeTimeoutMillis(), shake::awaitsVerdict, () -> {});
+              new HandshakeDeadline(
+                      frames, settings.handshakeTimeoutMillis(), shake::awaitsVerdict, () -> {})
+                  .start();
               shake.begin(call.link(), call.lane(), call.lanes());
             }));
   }

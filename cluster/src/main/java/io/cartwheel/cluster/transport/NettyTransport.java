@@ -12,6 +12,7 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.RefusedPeer;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.transport.frame.Frames;
+import io.cartwheel.cluster.transport.frame.HandshakeDeadline;
 import io.cartwheel.cluster.transport.frame.PeerChannel;
 import io.cartwheel.cluster.transport.frame.PeerTls;
 import io.cartwheel.cluster.transport.frame.TransportMetrics;
@@ -368,10 +369,12 @@ final class NettyTransport implements Network.Links {
     frames.converse(shake);
     channels.add(channel);
     channel.pipeline().addLast(frames);
-    frames.settleWithin(
-        settings.handshakeTimeoutMillis(),
-        () -> false,
-        () -> shake.onGarbage("too little, too slowly"));
+    new HandshakeDeadline(
+            frames,
+            settings.handshakeTimeoutMillis(),
+            () -> false,
+            () -> shake.onGarbage("too little, too slowly"))
+        .start();
   }
 
   /** A handshake with somebody who has dialled; see {@link AcceptorHandshake.Host}. */

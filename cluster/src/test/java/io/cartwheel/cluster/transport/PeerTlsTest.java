@@ -2,6 +2,7 @@ package io.cartwheel.cluster.transport;
 
 import static io.cartwheel.cluster.transport.tls.TestAuthority.FOREIGN;
 import static io.cartwheel.cluster.transport.tls.TestAuthority.OURS;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -15,10 +16,15 @@ import io.cartwheel.cluster.transport.loop.Io;
 import io.cartwheel.cluster.transport.loop.Ios;
 import io.cartwheel.cluster.transport.tls.TestAuthority;
 import io.cartwheel.cluster.transport.tls.TlsContext;
+import io.cartwheel.cluster.transport.tls.TlsHandler;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -77,6 +83,41 @@ class PeerTlsTest {
     link(a, b);
     SocketNode.await(
         "only the link is open", () -> a.links.connections() == 2 && b.links.connections() == 2);
+  }
+
+  @Test
+  void dialerThatIsShortOfCpuTime_isLinkedAtTheFirstAttempt() {
+    AtomicBoolean isFirst = new AtomicBoolean(true);
+    SocketNode a =
+        nodes.start(
+            new SocketNode.Builder("a")
+                .tls(GOOD, true)
+                .handshakeTimeoutMillis(60_000)
+                .refuse(_ -> {
+                  if (isFirst.getAndSet(false)) {
+                    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2_100));
+                  }
+                  return null;
+                }));
+    SocketNode b =
+        nodes.start(new SocketNode.Builder("b").tls(GOOD, true).handshakeTimeoutMillis(2_000));
+
+    a.links.dial(b.config.address());
+
+    SocketNode.awaitLinked(a, b);
+    assertEquals(1, a.events.stream().filter(event -> event.startsWith("answered")).count());
+  }
+
+  @Test
+  void strangerThatOnlyBeginsTls_isHungUpOn() throws Exception {
+    SocketNode a =
+        nodes.start(new SocketNode.Builder("a").tls(GOOD, true).handshakeTimeoutMillis(100));
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), a.config.port())) {
+      // Sooner than the timeout of TLS itself.
+      socket.setSoTimeout(8_000);
+      socket.getOutputStream().write(new byte[] {TlsHandler.HANDSHAKE_RECORD, 3, 3, 0});
+      assertDoesNotThrow(() -> socket.getInputStream().readAllBytes());
+    }
   }
 
   static Stream<Arguments> badCertificates() {

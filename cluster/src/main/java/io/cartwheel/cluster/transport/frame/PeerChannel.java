@@ -16,8 +16,6 @@ import io.netty.handler.ssl.SslCloseCompletionEvent;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
@@ -121,27 +119,8 @@ public final class PeerChannel extends ByteToMessageDecoder {
     maxFrameBytes = Frames.MAX_FRAME_BYTES;
   }
 
-  /**
-   * Closes the connection if the handshake is not done within this time, which may be granted once
-   * more.
-   */
-  public void settleWithin(long timeoutMillis, BooleanSupplier getsMoreTime, Runnable onTimeout) {
-    context
-        .executor()
-        .schedule(
-            () -> {
-              if (settled || !context.channel().isOpen()) {
-                return;
-              }
-              if (getsMoreTime.getAsBoolean()) {
-                settleWithin(timeoutMillis, () -> false, onTimeout);
-              } else {
-                onTimeout.run();
-                close();
-              }
-            },
-            timeoutMillis,
-            TimeUnit.MILLISECONDS);
+  boolean isSettled() {
+    return settled;
   }
 
   public NettyEventLoop loop() {

@@ -61,6 +61,10 @@ public final class PeerTls {
     return handler != null;
   }
 
+  boolean hasHeardPeer() {
+    return handler != null && handler.hasReceived();
+  }
+
   boolean isPlain() {
     return state == State.PLAIN;
   }

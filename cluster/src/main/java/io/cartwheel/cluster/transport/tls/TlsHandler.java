@@ -29,6 +29,7 @@ public final class TlsHandler extends SslHandler {
 
   private long unreadAnswerBytes;
   private boolean isRefused;
+  private boolean hasReceived;
 
   TlsHandler(SSLEngine engine, Executor tasks) {
     super(engine, tasks);
@@ -47,6 +48,11 @@ public final class TlsHandler extends SslHandler {
     } catch (SSLPeerUnverifiedException e) {
       return null;
     }
+  }
+
+  /** Whether the other side has sent anything since TLS began. */
+  public boolean hasReceived() {
+    return hasReceived;
   }
 
   /** The memory that holds the beginning of a record, which cannot be decrypted before its end. */
@@ -72,6 +78,7 @@ public final class TlsHandler extends SslHandler {
       in.skipBytes(in.readableBytes());
       return;
     }
+    hasReceived |= in.isReadable();
     long backlog = ctx.channel().bytesBeforeWritable();
     super.decode(ctx, in, out);
     unreadAnswerBytes =
