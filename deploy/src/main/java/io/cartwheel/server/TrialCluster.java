@@ -32,30 +32,6 @@ final class TrialCluster implements AutoCloseable {
 
   private static final Duration CERTIFICATE_LIFETIME = Duration.ofDays(1);
 
-  private static final String NODE_SETTINGS =
-      """
-      cartwheel {
-        cluster { seeds = [%s], secret = "%s" }
-        requirepass = "%s"
-        resp { port = %d, cluster-port = 0 }
-        tls-cluster = yes
-        tls-cert-file = ${CARTWHEEL_CONFIG_DIR}/node.pem
-        tls-key-file = ${CARTWHEEL_CONFIG_DIR}/node.pem
-        tls-ca-cert-file = ${CARTWHEEL_CONFIG_DIR}/ca.crt
-        %s
-      }
-      """;
-
-  private static final String MEMBER_SETTINGS =
-      """
-      peer.port = %1$d
-      node.data-dir = ${CARTWHEEL_CONFIG_DIR}/data-%1$d
-      keyspaces {
-        default { consistency = transactional, conflicts = newest }
-        "%2$s" { consistency = eventual }
-      }
-      """;
-
   private final Path directory;
   private final String secret = UUID.randomUUID().toString();
   private final String password = UUID.randomUUID().toString();
@@ -73,7 +49,7 @@ final class TrialCluster implements AutoCloseable {
     String seeds =
         peerPorts.stream().map(port -> "\"" + HOST + ":" + port + "\"").collect(joining(", "));
     for (int peerPort : peerPorts) {
-      startNode(seeds, MEMBER_SETTINGS.formatted(peerPort, EVENTUAL_PREFIX));
+      startNode(seeds, memberSettings(peerPort));
     }
     startNode(seeds, "node.role = gateway");
   }
@@ -96,12 +72,40 @@ final class TrialCluster implements AutoCloseable {
   private void startNode(String seeds, String roleSettings) throws IOException {
     int port = freePort();
     Path file = directory.resolve("node-" + port + ".conf");
-    Files.writeString(file, NODE_SETTINGS.formatted(seeds, secret, password, port, roleSettings));
+    Files.writeString(file, nodeSettings(seeds, port, roleSettings));
     SettingSources sources = new SettingSources();
     sources.addFile(file);
     sources.addEnvironment(Map.of());
     servers.add(Server.start(new Settings(sources.texts()), file.toString()));
     clientPorts.add(port);
+  }
+
+  private String nodeSettings(String seeds, int port, String roleSettings) {
+    return """
+    cartwheel {
+      cluster { seeds = [%s], secret = "%s" }
+      requirepass = "%s"
+      resp { port = %d, cluster-port = 0 }
+      tls-cluster = yes
+      tls-cert-file = ${CARTWHEEL_CONFIG_DIR}/node.pem
+      tls-key-file = ${CARTWHEEL_CONFIG_DIR}/node.pem
+      tls-ca-cert-file = ${CARTWHEEL_CONFIG_DIR}/ca.crt
+      %s
+    }
+    """
+        .formatted(seeds, secret, password, port, roleSettings);
+  }
+
+  private static String memberSettings(int peerPort) {
+    return """
+    peer.port = %1$d
+    node.data-dir = ${CARTWHEEL_CONFIG_DIR}/data-%1$d
+    keyspaces {
+      default { consistency = transactional, conflicts = newest }
+      "%2$s" { consistency = eventual }
+    }
+    """
+        .formatted(peerPort, EVENTUAL_PREFIX);
   }
 
   private static int freePort() throws IOException {

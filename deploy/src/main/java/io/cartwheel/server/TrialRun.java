@@ -5,6 +5,7 @@ import io.cartwheel.server.cli.Salvager;
 import io.cartwheel.server.support.NeutralLocale;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.Inet4Address;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
@@ -29,8 +30,6 @@ final class TrialRun {
   private static final int KEYS = 16;
 
   private static final List<String> PREFIXES = List.of("", TrialCluster.EVENTUAL_PREFIX);
-  private static final String KEY_COMMANDS =
-      "INCR %1$s:number\r\nSET %1$s value EX 100\r\nGET %1$s\r\nDEL %1$s\r\n";
 
   private TrialRun() {}
 
@@ -88,11 +87,13 @@ final class TrialRun {
     commands.append("PING\r\nINFO\r\nCLUSTER SLOTS\r\n");
     for (int key = 0; key < KEYS; key++) {
       for (String prefix : PREFIXES) {
-        commands.append(KEY_COMMANDS.formatted(prefix + key));
+        commands.append(
+            "INCR %1$s:number\r\nSET %1$s value EX 100\r\nGET %1$s\r\nDEL %1$s\r\n"
+                .formatted(prefix + key));
       }
     }
     commands.append("QUIT\r\n");
-    try (Socket socket = new Socket(TrialCluster.HOST, port)) {
+    try (Socket socket = new Socket(Inet4Address.ofLiteral(TrialCluster.HOST), port)) {
       socket.setSoTimeout(TIMEOUT_MILLIS);
       socket.getOutputStream().write(commands.toString().getBytes(StandardCharsets.US_ASCII));
       return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);

@@ -124,7 +124,7 @@ class TransactionTest {
   })
   void readThatMissesTheWatchedVersion_makesExecDoNothing(String old, String newer, String read)
       throws Exception {
-    String name = old.split(" ")[1];
+    String name = old.split(" ", -1)[1];
     Key key = new Key(name.getBytes(StandardCharsets.US_ASCII));
     client.send(old + "\r\n").line();
     Runnable staleReplicas = server.coordinator.restorerOf(key);
