@@ -74,7 +74,7 @@ final class TrialRun {
   private static void awaitService(int port, String password) throws IOException {
     long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS);
     while (converse(port, password).lines().filter("value"::equals).count()
-        < KEYS * PREFIXES.size()) {
+        < (long) KEYS * PREFIXES.size()) {
       if (System.nanoTime() - deadline > 0) {
         throw new SocketTimeoutException("the node does not serve");
       }
