@@ -189,7 +189,11 @@ public final class NettyEventLoop implements ChannelLoop {
   private void turnEndWillCome() {
     if (!turnEndComes) {
       turnEndComes = true;
-      netty.executeAfterEventLoopIteration(endTurn);
+      try {
+        netty.executeAfterEventLoopIteration(endTurn);
+      } catch (RejectedExecutionException e) {
+        dropped(e);
+      }
     }
   }
 

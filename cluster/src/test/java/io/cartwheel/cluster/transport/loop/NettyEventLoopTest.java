@@ -3,6 +3,7 @@ package io.cartwheel.cluster.transport.loop;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -60,6 +61,21 @@ class NettyEventLoopTest {
           loop.netty().schedule(() -> done.complete(null), 5, TimeUnit.MILLISECONDS);
         });
     done.get(5, TimeUnit.SECONDS);
+  }
+
+  /** Netty runs the tasks that still wait after it has begun to reject new ones. */
+  @Test
+  @SuppressWarnings("deprecation")
+  void lastTaskOfAStoppedLoop_doesNotBreakIt() {
+    NettyEventLoop loop = loop();
+
+    loop.execute(() -> {
+      loop.netty().shutdown();
+      loop.atTurnEnd(Phase.FLUSH, () -> {});
+    });
+
+    assertTrue(loop.netty().terminationFuture().awaitUninterruptibly(30, TimeUnit.SECONDS));
+    assertNull(broken.get());
   }
 
   @ParameterizedTest
