@@ -16,7 +16,8 @@ import java.util.List;
  *     a message or for the loop that handles it; beyond it long messages are refused, and short
  *     ones wait in the socket
  * @param connectTimeoutMillis after which a dial has failed
- * @param handshakeTimeoutMillis within which both sides must have shown who they are
+ * @param handshakeTimeoutMillis within which both sides must have shown who they are; a peer that
+ *     speaks TLS gets three times as long
  * @param minBackoffMillis the wait before the first retry of a dial
  * @param maxBackoffMillis the longest wait before a retry; each wait is twice as long as the one
  *     before, less a random part of up to half
