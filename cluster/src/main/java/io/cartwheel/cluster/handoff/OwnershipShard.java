@@ -38,6 +38,7 @@ public final class OwnershipShard implements ShardService {
   private final HandoffPorts ports;
   private final RowRanges ranges;
   private final Votes.Succession votes;
+  private final GatewayWait gatewayWait;
   private final ForeignRows foreignRows;
 
   /** All but the last have been fetched by their takers. */
@@ -53,8 +54,10 @@ public final class OwnershipShard implements ShardService {
   private @Nullable PartitionTable table;
   private volatile boolean quiet;
 
-  public OwnershipShard(HandoffPorts ports, RowRanges ranges, Votes.Succession votes) {
+  public OwnershipShard(
+      HandoffPorts ports, RowRanges ranges, Votes.Succession votes, GatewayWait gatewayWait) {
     this.votes = votes;
+    this.gatewayWait = gatewayWait;
     this.ports = ports;
     this.ranges = ranges;
     this.foreignRows = new ForeignRows(ports, ranges);
@@ -89,6 +92,9 @@ public final class OwnershipShard implements ShardService {
     }
     if (table == null) {
       foreignRows.suspectAll(now);
+    }
+    if (now.copiesToMove() == 0) {
+      gatewayWait.onNothingToMove();
     }
     table = now;
     quiet = false;
@@ -190,7 +196,9 @@ public final class OwnershipShard implements ShardService {
       } else if (Handover.isObsolete(ring(), due.entry, taker)) {
         ring().announce(due.partition, due.step.cancelled(due.entry));
         made++;
-      } else if (due.entry.isSettled() && Handover.canTake(ring(), taker)) {
+      } else if (due.entry.isSettled()
+          && Handover.canTake(ring(), taker)
+          && gatewayWait.isOverFor(taker)) {
         toName.add(due);
       }
     }

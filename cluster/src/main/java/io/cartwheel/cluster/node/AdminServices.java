@@ -40,7 +40,7 @@ final class AdminServices {
             data.replica,
             control.clock.expiry(),
             membership.heartbeats());
-    this.inspector = new Inspector(data.shards, data.replica, settings.partitions(), requestMillis);
+    this.inspector = services.inspector;
     metrics.register(NodeMetrics.CONFLICTS, (Gauge<Long>) inspector::conflictCount);
     this.warmUp =
         new WarmUp(

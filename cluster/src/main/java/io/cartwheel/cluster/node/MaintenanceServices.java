@@ -7,6 +7,7 @@ import io.cartwheel.cluster.antientropy.VoteKeeper;
 import io.cartwheel.cluster.handoff.Handoff;
 import io.cartwheel.cluster.handoff.HandoffShard;
 import io.cartwheel.cluster.handoff.OwnershipShard;
+import io.cartwheel.cluster.inspect.Inspector;
 import io.cartwheel.cluster.message.Transit;
 import io.cartwheel.cluster.reap.ExpiryShard;
 import io.cartwheel.cluster.reap.ReapShard;
@@ -31,10 +32,14 @@ final class MaintenanceServices {
   private final List<List<? extends ShardService>> services;
 
   MaintenanceServices(
-      ControlPlane control, LocalData data, ShardAssembly assembly, RequestServices requests) {
+      ControlPlane control,
+      LocalData data,
+      ShardAssembly assembly,
+      RequestServices requests,
+      Inspector inspector) {
     List<HandoffShard> handoffs = assembly.handoffs(data.hints);
     this.votes = assembly.voteKeepers();
-    List<OwnershipShard> successions = assembly.successions(data.hints, votes);
+    List<OwnershipShard> successions = assembly.successions(data.hints, votes, inspector);
     this.handoff =
         new Handoff(
             handoffs,

@@ -7,6 +7,7 @@ import io.cartwheel.cluster.coordinate.ShardedCoordinator;
 import io.cartwheel.cluster.coordinate.TimeHold;
 import io.cartwheel.cluster.eviction.Evictor;
 import io.cartwheel.cluster.inspect.ClientUsage;
+import io.cartwheel.cluster.inspect.Inspector;
 import io.cartwheel.cluster.replica.rows.disk.SystemTable;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Update;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /** Assembles the protocols that run on a node's shards. */
 final class NodeServices {
   final RequestServices requests;
+  final Inspector inspector;
   final MaintenanceServices maintenance;
   final SystemReplica system;
   final @Nullable Sites sites;
@@ -51,7 +53,13 @@ final class NodeServices {
     this.control = control;
     this.data = data;
     this.requests = new RequestServices(ports, data, assembly, decoder);
-    this.maintenance = new MaintenanceServices(control, data, assembly, requests);
+    this.inspector =
+        new Inspector(
+            data.shards,
+            data.replica,
+            control.settings.partitions(),
+            control.settings.timeouts().request());
+    this.maintenance = new MaintenanceServices(control, data, assembly, requests, inspector);
     this.system = assembly.system(new SystemTable(ports.engine(), data.disk), control::memberNames);
     this.usage =
         new ClientUsage(

@@ -19,9 +19,11 @@ import io.cartwheel.cluster.coordinate.transaction.Transactions;
 import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.eviction.EvictionPorts;
 import io.cartwheel.cluster.eviction.Evictor;
+import io.cartwheel.cluster.handoff.GatewayWait;
 import io.cartwheel.cluster.handoff.HandoffPorts;
 import io.cartwheel.cluster.handoff.HandoffShard;
 import io.cartwheel.cluster.handoff.OwnershipShard;
+import io.cartwheel.cluster.inspect.Inspector;
 import io.cartwheel.cluster.memory.MemoryUse;
 import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.reap.DeadRows;
@@ -195,10 +197,14 @@ record ShardAssembly(
     });
   }
 
-  List<OwnershipShard> successions(HintBudget budget, List<VoteKeeper> votes) {
+  List<OwnershipShard> successions(HintBudget budget, List<VoteKeeper> votes, Inspector inspector) {
+    GatewayWait gatewayWait = new GatewayWait(shards.get(0), inspector::links);
     return each(shard ->
         new OwnershipShard(
-            handoffPorts(shard, budget), replica.ranges(shard.index()), votes.get(shard.index())));
+            handoffPorts(shard, budget),
+            replica.ranges(shard.index()),
+            votes.get(shard.index()),
+            gatewayWait));
   }
 
   List<KeyspaceWork> keyspaceWork(

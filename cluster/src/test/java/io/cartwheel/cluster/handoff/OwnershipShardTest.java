@@ -62,7 +62,8 @@ class OwnershipShardTest {
           new OwnershipShard(
               ports,
               ReplicaPieces.ranges(shard),
-              (partition, step, epoch, directory, write) -> write.run()));
+              (partition, step, epoch, directory, write) -> write.run(),
+              new GatewayWait(shared, (members, done) -> {})));
 
   private boolean send(int index, NodeName to, Message message) {
     sent.put(to, (Message.Request) message);

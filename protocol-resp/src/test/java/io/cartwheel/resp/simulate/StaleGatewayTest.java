@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.message.Control;
+import io.cartwheel.cluster.node.NodeProbe;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.ring.Consistency;
 import java.util.ArrayList;
@@ -60,7 +61,9 @@ class StaleGatewayTest extends GatewayFixture {
       return new VirtualNetwork.Passage(isLost ? List.of() : List.of(nanos), false);
     });
     at(member(0)).expect("RING JOIN n3", "+OK").expect("RING COMMIT", "+OK");
-    pass(3_000);
+    // The moves first wait a minute for this gateway, which does not know the new member.
+    pass(70_000);
+    assertEquals(0, NodeProbe.ring(member(0).process().node()).requireTable().copiesToMove());
     assertEquals(Set.of("+OK"), repliesOf(sendForEachKey(member(0), "MSET a# v b# v")));
 
     simulation.network.heal();
