@@ -196,9 +196,7 @@ public final class OwnershipShard implements ShardService {
       } else if (Handover.isObsolete(ring(), due.entry, taker)) {
         ring().announce(due.partition, due.step.cancelled(due.entry));
         made++;
-      } else if (due.entry.isSettled()
-          && Handover.canTake(ring(), taker)
-          && gatewayWait.isOverFor(taker)) {
+      } else if (due.entry.isSettled() && isReady(due, taker)) {
         toName.add(due);
       }
     }
@@ -214,6 +212,12 @@ public final class OwnershipShard implements ShardService {
         .limit(groupPartitions())
         .forEach(due -> ring().announce(due.partition, due.step.announced(due.entry)));
     return !toName.isEmpty();
+  }
+
+  private boolean isReady(Due due, NodeName taker) {
+    // An owner that only changes its place is one that the gateways use already.
+    boolean isLinked = due.entry.committed().contains(taker) || gatewayWait.isOverFor(taker);
+    return isLinked && Handover.canTake(ring(), taker);
   }
 
   /** Begins to send a partition whose taker has been named. Returns whether there is one. */

@@ -95,6 +95,37 @@ class GatewayWaitTest extends GatewayFixture {
   }
 
   @Test
+  void gatewayThatStallsBeforeItConnects_isStillAwaited() {
+    startWithNewcomers(3, Consistency.TRANSACTIONAL);
+    cutGatewayFrom(3, 4, 5);
+    change("JOIN n3", "JOIN n4", "JOIN n5");
+    long planned = copiesToMove();
+    pass(1_000);
+
+    gateway.setPaused(true);
+    pass(6_000);
+    gateway.setPaused(false);
+    pass(2_000);
+    incrementFor(10_000);
+
+    assertEquals(planned, copiesToMove());
+  }
+
+  @Test
+  void ownersThatChangePlaces_beginNoFurtherWait() {
+    startWithNewcomers(1, Consistency.EVENTUAL);
+    at(member(0)).expect("RING KEYSPACE SET one: N 1 R 1 W 1", "+OK");
+    pass(5_000);
+    cutGatewayFrom(3);
+
+    change("JOIN n3");
+    pass(75_000);
+
+    assertTrue(
+        table().entries().stream().allMatch(e -> e.committed().equals(e.placing().wanted())));
+  }
+
+  @Test
   void gatewayThatNeverConnects_holdsUpAChangeForOneMinute() {
     startWithNewcomers(1, Consistency.TRANSACTIONAL);
     cutGatewayFrom(3);

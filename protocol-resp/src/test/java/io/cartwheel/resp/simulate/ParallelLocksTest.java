@@ -6,7 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.VirtualNetwork;
+import io.cartwheel.cluster.node.NodeProbe;
 import io.cartwheel.cluster.ring.Consistency;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.Owners;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -99,6 +103,8 @@ class ParallelLocksTest extends GatewayFixture {
     InlineClient first = incrementHalfway(gateway);
     at(owners.get(1)).expect("RING LEAVE " + owners.get(1).name, "+").expect("RING COMMIT", "+");
     pass(700);
+    Owners moving = NodeProbe.ownersOf(member(0).process().node(), new Key(new byte[] {'n'}));
+    assertFalse(moving.target().contains(new NodeName(owners.get(1).name)), "the move has begun");
 
     InlineClient second = at(owners.get(2)).send("INCR n");
     release();
