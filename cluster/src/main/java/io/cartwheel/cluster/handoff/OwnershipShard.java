@@ -216,7 +216,7 @@ public final class OwnershipShard implements ShardService {
 
   private boolean isReady(Due due, NodeName taker) {
     // An owner that only changes its place is one that the gateways use already.
-    boolean isLinked = due.entry.committed().contains(taker) || gatewayWait.isOverFor(taker);
+    boolean isLinked = due.entry.isOwner(taker) || gatewayWait.isOverFor(taker);
     return isLinked && Handover.canTake(ring(), taker);
   }
 
