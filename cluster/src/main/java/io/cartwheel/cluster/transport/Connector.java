@@ -49,17 +49,19 @@ record Connector(
         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, settings.connectTimeoutMillis())
         .handler(frames)
         .connect(at)
-        .addListener((ChannelFuture dialled) ->
-            home.run(() -> {
-              if (!dialled.isSuccess()) {
-                shake.onClosed();
-                return;
-              }
-              channels.add(dialled.channel());
-              new HandshakeDeadline(
-                      frames, settings.handshakeTimeoutMillis(), shake::awaitsVerdict, () -> {})
-                  .start();
-              shake.begin(call.link(), call.lane(), call.lanes());
-            }));
+        .addListener((ChannelFuture dialled) -> {
+          if (!dialled.isSuccess()) {
+            // A channel that was never registered fails on a thread other than the loop's.
+            home.execute(shake::onClosed);
+            return;
+          }
+          home.run(() -> {
+            channels.add(dialled.channel());
+            new HandshakeDeadline(
+                    frames, settings.handshakeTimeoutMillis(), shake::awaitsVerdict, () -> {})
+                .start();
+            shake.begin(call.link(), call.lane(), call.lanes());
+          });
+        });
   }
 }

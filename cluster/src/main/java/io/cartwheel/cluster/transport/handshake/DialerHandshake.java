@@ -217,6 +217,10 @@ public final class DialerHandshake implements PeerChannel.Conversation {
 
   @Override
   public void onClosed() {
-    fail(null);
+    // There is nothing to close, and a dial that got no socket has not even a channel.
+    if (state != State.DONE) {
+      state = State.DONE;
+      caller.onFailed(null);
+    }
   }
 }
