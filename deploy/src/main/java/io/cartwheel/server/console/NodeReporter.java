@@ -6,7 +6,6 @@ import com.codahale.metrics.Metric;
 import io.cartwheel.cluster.inspect.Inspector;
 import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.ring.NodeName;
-import io.cartwheel.cluster.state.Condition;
 import io.cartwheel.cluster.state.NodeState;
 import io.cartwheel.cluster.transport.frame.TransportMetrics;
 import io.cartwheel.resp.command.CommandTable;
@@ -150,8 +149,6 @@ public final class NodeReporter implements Inspector.Reporter {
         node.clients().count(),
         data.getUsableSpace(),
         data.getTotalSpace(),
-        state.has(Condition.STORAGE_STALLED) || state.has(Condition.STORAGE_UNREACHABLE),
-        metric("clock.wrong.members"),
         inspector.conflictCount(),
         ring.repair().notCurrent(),
         metric("antientropy.rows"),

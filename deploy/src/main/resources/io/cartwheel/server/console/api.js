@@ -17,8 +17,8 @@
  * @property {number} partitionsNotCurrent
  * @property {number} rowsRepaired
  * @property {Record<string, string> | null} importStatus
- * @property {Record<string, string> | null} reasons By the code of each condition that holds.
- * @property {{ageMillis: number, percent: number, findings: number} | null} scrub
+ * @property {Record<string, string>} reasons By the code of each condition that holds.
+ * @property {{ageMillis: number, percent: number, findings: number}} scrub
  */
 
 /**

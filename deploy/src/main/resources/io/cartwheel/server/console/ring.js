@@ -139,7 +139,7 @@ const meter = (label, value, max, text, tone) => h("span", { class: "meter" }, b
 
 /** @param {ClusterNode} node */
 function scrubAge({ status }) {
-  if (!status?.scrub) {
+  if (!status) {
     return "–";
   }
   const { ageMillis, percent, findings } = status.scrub;

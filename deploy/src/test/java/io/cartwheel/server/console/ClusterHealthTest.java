@@ -19,8 +19,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class ClusterHealthTest {
-  private static final NodeStatus WELL =
-      new NodeStatus("1", 1, null, 0, 1, 1, false, 0, 0, 0, 0, null, null, null);
+  private static final NodeStatus WELL = status(null, Map.of());
+
+  private static NodeStatus status(String unavailable, Map<String, String> reasons) {
+    return new NodeStatus(
+        "1", 1, unavailable, 0, 1, 1, 0, 0, 0, null, reasons, new Reports.ScrubStatus(0, 0, 0));
+  }
 
   private static ClusterNode node(String name, String role, boolean isUp, boolean diskLow) {
     return new ClusterNode(name, "", role, isUp, diskLow, 1, 0, 0, 0, isUp ? WELL : null, null);
@@ -89,8 +93,7 @@ class ClusterHealthTest {
         DrainAdmin.WARMING_UP + "| warming up after a start."
       })
   void drainedNode_isAWarning_atItselfAndAtOthers(String state, String text) {
-    NodeStatus drained =
-        new NodeStatus("1", 1, state, 0, 1, 1, false, 0, 0, 0, 0, null, null, null);
+    NodeStatus drained = status(state, Map.of());
     List<ClusterNode> nodes = nodes(2, 0);
     nodes.add(new ClusterNode("n2", "", "member", true, false, 1, 0, 0, 0, drained, null));
     ClusterHealth expected = new ClusterHealth(Level.WARNING, "Node n2 is " + text, List.of());
@@ -115,9 +118,7 @@ class ClusterHealthTest {
   }
 
   private static ClusterNode nodeWith(Condition condition) {
-    NodeStatus status =
-        new NodeStatus(
-            "1", 1, null, 0, 1, 1, false, 0, 0, 0, 0, null, Map.of(condition.code(), "why"), null);
+    NodeStatus status = status(null, Map.of(condition.code(), "why"));
     return new ClusterNode("x", "", "member", true, false, 1, 0, 0, 0, status, null);
   }
 
