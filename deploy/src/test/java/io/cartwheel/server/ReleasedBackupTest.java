@@ -50,26 +50,6 @@ class ReleasedBackupTest extends BackupFixture {
   }
 
   @Test
-  void formatOfTheRelease_isWrittenUntilTheUpgradeIsFinalized() throws IOException {
-    Path data = Files.createDirectory(temporary.resolve("upgraded"));
-    ReleasedDirectoryTest.unpack("0.1.0.zip", data);
-    RedisConnection node = connect(new OneNode(data, ReleasedDirectoryTest.SETTINGS));
-
-    String manifest = Files.readString(create(node).file());
-    assertTrue(manifest.startsWith("cartwheel-backup 1\nchunk "), manifest);
-    Set<Path> before = Set.copyOf(files());
-    assertEquals(before, seenByRelease());
-
-    run(node, "RING UPGRADE FINALIZE");
-    String later = create(node).id();
-    assertEquals(before, seenByRelease());
-    for (Path file : before) {
-      Files.delete(file);
-    }
-    assertEquals(List.of(), problems(later));
-  }
-
-  @Test
   void newerBackupOfTheRelease_isNotPassedOver() throws IOException {
     RedisConnection node = node();
     create(node);

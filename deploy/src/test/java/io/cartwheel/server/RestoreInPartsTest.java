@@ -108,16 +108,13 @@ class RestoreInPartsTest extends BackupFixture {
   void backUp() throws IOException {
     RedisConnection source = node();
     run(source, "RING KEYSPACE SET tmp: default-ttl 1h", "ACL SETUSER ann on >pw");
-    backUpKeysOf(source);
-    target = node();
-  }
 
-  private void backUpKeysOf(RedisConnection source) throws IOException {
     for (int i = 0; i < KEYS; i++) {
       source.call(i % 2 == 0 ? "SET" : "RPUSH", "k" + i, i);
     }
     manifest = create(source);
     Files.delete(directory().resolve("LOCK")); // A process can lock it only once.
+    target = node();
   }
 
   @AfterEach
@@ -286,13 +283,13 @@ class RestoreInPartsTest extends BackupFixture {
 
   @Test
   void backupOfTheFirstFormat_isDividedToo() throws Exception {
-    Path data = Files.createDirectory(temporary.resolve("upgraded"));
-    ReleasedDirectoryTest.unpack("0.1.0.zip", data);
-    RedisConnection source = connect(new OneNode(data, ReleasedDirectoryTest.SETTINGS));
-    backUpKeysOf(source);
-    assertTrue(Files.readString(manifest.file()).startsWith("cartwheel-backup 1\n"));
+    Files.move(directory(), temporary.resolve("later-format"));
+    copyReleased("released-backup");
 
-    Counts all = new Counts(manifest.facts().allKeys(), 0, 0);
-    assertComplete(all, start(1, Mode.EMPTY), start(2, Mode.EMPTY), start(3, Mode.EMPTY));
+    for (Part part : List.of(start(1, Mode.EMPTY), start(2, Mode.EMPTY), start(3, Mode.EMPTY))) {
+      assertEquals(new Counts(2, 0, 0), part.end.get());
+    }
+    assertEquals("v", ask(target, "GET string"));
+    assertEquals("[f, v]", ask(target, "HGETALL hash"));
   }
 }

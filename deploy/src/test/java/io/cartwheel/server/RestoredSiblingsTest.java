@@ -12,8 +12,6 @@ import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.Replies;
 import io.cartwheel.server.client.Retries;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -152,12 +150,9 @@ class RestoredSiblingsTest extends BackupFixture {
   }
 
   @Test
-  void beforeTheUpgradeIsFinalized_tooManySiblingsAreFoundFirst_unlessTheyAreHidden()
-      throws IOException {
-    Path data = Files.createDirectory(temporary.resolve("upgraded"));
-    ReleasedDirectoryTest.unpack("0.1.0.zip", data);
-    RedisConnection node = connect(new OneNode(data, ReleasedDirectoryTest.SETTINGS));
-    run(node, "FLUSHALL", "RING KEYSPACE SET hidden conflicts newest");
+  void moreSiblingsThanTheLimit_restore_andHiddenOnesStayHidden() throws IOException {
+    RedisConnection node = node();
+    run(node, "RING KEYSPACE SET hidden conflicts newest");
     awaitKeyspaces(node);
     for (int i = 0; i < 101; i++) {
       addMergedSibling(node, "shown", "v" + i);
@@ -165,15 +160,9 @@ class RestoredSiblingsTest extends BackupFixture {
     }
     create(node);
 
-    assertFails("1 key does not fit", () -> restore(node, Mode.REPLACE));
-    assertTrue(notes.toString().contains("key 'shown' of database 0 does not fit: it has 101"));
-    run(node, "DEL shown hidden");
-    assertEquals(new Counts(1, 0, 0, 1), restore(node, Mode.EMPTY));
-    assertEquals("[null, v100]", ask(node, "MGET shown hidden"));
-
-    run(node, "RING UPGRADE FINALIZE");
     assertEquals(new Counts(2, 0, 0), restore(node, Mode.REPLACE));
     assertEquals(101, siblings(node, "shown").size());
+    assertEquals("v100", ask(node, "GET hidden"));
   }
 
   private static void addMergedSibling(RedisConnection node, String key, String value)

@@ -3,7 +3,6 @@ package io.cartwheel.server.backup;
 import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspaces;
-import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.Replies;
 import io.cartwheel.server.client.Retries;
@@ -94,15 +93,8 @@ final class FlushWatch {
   }
 
   void poll(RedisConnection target) throws IOException {
-    try {
-      Replies.pairs(Replies.text(Retries.call(target, "RING", "FLUSH", "STATUS")))
-          .forEach(this::onNode);
-    } catch (ErrorReplyException e) {
-      if (!e.concernsOneKey()) {
-        throw e;
-      }
-      knownSince.put("the target (" + e.text() + ")", Long.MAX_VALUE); // An earlier release.
-    }
+    Replies.pairs(Replies.text(Retries.call(target, "RING", "FLUSH", "STATUS")))
+        .forEach(this::onNode);
     if (!flushes.isEmpty()) {
       keyspaces.add(KeyspaceLine.keyspacesOf(target));
     }

@@ -159,11 +159,9 @@ public record Manifest(
       String chunks = segment.chunks().stream().map(Writer::text).collect(Collectors.joining(","));
       Boundary start = segment.start();
       line(
-          format == 1
-              ? CHUNK + chunks
-              : SEGMENT
-                  + "%x %x %s %s"
-                      .formatted(start.position(), start.hash(), segment.contentBytes(), chunks));
+          SEGMENT
+              + "%x %x %s %s"
+                  .formatted(start.position(), start.hash(), segment.contentBytes(), chunks));
     }
 
     private static String text(Chunk chunk) {
@@ -173,7 +171,6 @@ public record Manifest(
     void finish(String clusterId, Facts facts, KeySizes largest, Chunk definitions)
         throws IOException {
       line("definitions " + text(definitions));
-      // Also in format 1: release 1.0.0 ignores a line that it does not know.
       line("cluster-id " + clusterId);
       line("time " + facts.time);
       line("cluster-name " + URLEncoder.encode(facts.clusterName, StandardCharsets.UTF_8));

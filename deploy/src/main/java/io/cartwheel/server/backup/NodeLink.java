@@ -6,6 +6,7 @@ import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.LinkException;
+import io.cartwheel.server.client.OutdatedNodeException;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.Replies;
 import io.cartwheel.server.client.ServerUrl;
@@ -104,6 +105,8 @@ final class NodeLink implements Closeable {
     if (cause instanceof ErrorReplyException error) {
       String text = label + " answers: " + error.withoutArguments();
       return error.isTransient() ? new RetryException(text) : new IOException(text);
+    } else if (cause instanceof OutdatedNodeException) {
+      return new IOException(label + ": " + cause.getMessage(), cause);
     }
     IOException reason = cause instanceof LinkException link ? link.reason() : cause;
     return new RetryException(label + " does not answer (" + FailureText.of(reason) + ")");

@@ -83,6 +83,10 @@ final class Participants implements Closeable {
   private Status add(ServerUrl url, @Nullable String name) throws IOException {
     NodeLink link = NodeLink.connect(url);
     try {
+      if (name == null) {
+        // Refuses an outdated cluster before any write is paused.
+        link.exchange(RingInfo::of);
+      }
       Status status = link.status();
       if (name != null && !(status.name().equals(name) && status.clusterId().equals(clusterId()))) {
         throw new IOException(

@@ -123,11 +123,6 @@ final class RestorePlan {
       }
     }
     target.call("SELECT", 0);
-    if (!options.part().isWhole()
-        && target.ask("RESTORER", "PART", 1) instanceof Reply.Error e
-        && e.text().startsWith("ERR unknown subcommand")) {
-      throw new IOException("the node is too old for --part; upgrade it, or restore undivided");
-    }
   }
 
   private RestorePosition start(String job, FlushWatch flushes) throws IOException {

@@ -6,6 +6,7 @@ import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.LinkException;
 import io.cartwheel.server.client.Logins;
 import io.cartwheel.server.client.NodeClient;
+import io.cartwheel.server.client.OutdatedNodeException;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.setup.InstalledSettings;
 import io.cartwheel.server.support.Address;
@@ -130,7 +131,8 @@ final class NodeOptions {
 
   /** Turns to another member after a failed read. Returns false if none can do better. */
   boolean failOver(IOException cause) {
-    return !(cause instanceof ErrorReplyException) && choice().abandon(cause);
+    return !(cause instanceof ErrorReplyException || cause instanceof OutdatedNodeException)
+        && choice().abandon(cause);
   }
 
   /** False if the node is from the installed settings, or stands in for another. */
@@ -364,6 +366,8 @@ final class NodeOptions {
           UserError.OTHER,
           "no TLS with %s: %s; see --cacert, --cert and --key"
               .formatted(address(), LinkException.describe(cause)));
+    } else if (cause instanceof OutdatedNodeException) {
+      return new UserError(UserError.OTHER, "the node at " + address() + ": " + cause.getMessage());
     }
     String text =
         cause instanceof ErrorReplyException error

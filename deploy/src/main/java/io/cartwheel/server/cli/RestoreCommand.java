@@ -13,6 +13,7 @@ import io.cartwheel.server.backup.RestoreOptions.Kind;
 import io.cartwheel.server.backup.RestoreOptions.Mode;
 import io.cartwheel.server.backup.RingPart;
 import io.cartwheel.server.backup.store.Store;
+import io.cartwheel.server.client.OutdatedNodeException;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.support.NeutralLocale;
 import io.cartwheel.server.support.UserError;
@@ -244,6 +245,8 @@ final class RestoreCommand implements Callable<Integer> {
                 !part.isWhole() ? "its part" : resumes ? "this or an earlier run" : "this run"));
       }
       return 0;
+    } catch (OutdatedNodeException e) {
+      throw node.failure(e);
     } catch (IOException e) {
       throw output.failure(e);
     }

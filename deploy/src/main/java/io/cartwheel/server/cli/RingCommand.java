@@ -4,6 +4,7 @@ import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValueFactory;
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.NodeClient;
+import io.cartwheel.server.client.OutdatedNodeException;
 import io.cartwheel.server.client.Replies;
 import io.cartwheel.server.client.StopRefusal;
 import io.cartwheel.server.support.UserError;
@@ -112,6 +113,8 @@ final class RingCommand implements Callable<Integer> {
     if (waits && words.get(0).equalsIgnoreCase("oktostop")) {
       System.out.println(awaitSafety(client));
       return;
+    } else if (waits) {
+      requireReportedMoves(client);
     }
     System.out.println(RingWords.onlyRead(words) ? answer(client) : answerToChange(client));
     KeyspaceNotes.afterChange(node, words);
@@ -122,6 +125,19 @@ final class RingCommand implements Callable<Integer> {
         awaitKeyspaces(client);
       }
       awaitMoves(client);
+    }
+  }
+
+  /** An older cluster reports a refill late, so that a wait for it could end before it begins. */
+  private static void requireReportedMoves(NodeClient client) throws IOException {
+    try {
+      OutdatedNodeException.checkClusterVersion(
+          Replies.infoFields(client.text("INFO", "server", "ring")));
+    } catch (ErrorReplyException e) {
+      // Waiting needs no right to INFO.
+      if (!e.code().equals("NOPERM")) {
+        throw e;
+      }
     }
   }
 
@@ -207,13 +223,10 @@ final class RingCommand implements Callable<Integer> {
     Moves shown = moves(client);
     long shownNanos = System.nanoTime();
     System.err.println(shown.text());
-    // Before cluster version 8, a refill shows only a moment after the ring has changed.
-    for (int endedPolls = shown.haveEnded() ? 1 : 0; endedPolls < 2; ) {
+    while (!shown.haveEnded()) {
       LockSupport.parkNanos(POLL_NANOS);
       Moves now = moves(client);
-      endedPolls = now.haveEnded() ? endedPolls + 1 : 0;
-      boolean isDue = !now.haveEnded() && System.nanoTime() - shownNanos >= SHOW_NANOS;
-      if (endedPolls != 1 && (isDue || !now.stage().equals(shown.stage()))) {
+      if (System.nanoTime() - shownNanos >= SHOW_NANOS || !now.stage().equals(shown.stage())) {
         System.err.println(now.text());
         shown = now;
         shownNanos = System.nanoTime();

@@ -11,9 +11,7 @@ import java.util.List;
 public final class TargetSite {
   private TargetSite() {}
 
-  /**
-   * None if the node is of release 1.1.0, or does not tell this user; it still refuses each write.
-   */
+  /** None if the node does not tell this user; it still refuses each write. */
   public static ReadOnlyKeys readOnlyKeys(RedisConnection node) throws IOException {
     Reply reply = node.ask("RING", "READONLY");
     if (reply instanceof Reply.Error) {

@@ -18,13 +18,8 @@ final class BackupCheck {
 
   private BackupCheck() {}
 
-  /** Nodes up to release 1.6.0 have the age only as a metric. */
-  static boolean isPossible(Survey survey) {
-    return !informed(survey).isEmpty();
-  }
-
   static List<Finding> examine(Survey survey) {
-    List<Fields> infos = informed(survey);
+    List<Fields> infos = survey.nodes().stream().map(NodeReport::info).toList();
     // A node that was down may not know of the latest backup yet.
     OptionalLong age =
         infos.stream().mapToLong(info -> info.number(AGE)).filter(seconds -> seconds >= 0).min();
@@ -45,12 +40,5 @@ final class BackupCheck {
                   + " enable cartwheel-backup.timer on one member, or the CronJob."));
     }
     return List.of();
-  }
-
-  private static List<Fields> informed(Survey survey) {
-    return survey.nodes().stream()
-        .map(NodeReport::info)
-        .filter(info -> !info.text(AGE).isEmpty())
-        .toList();
   }
 }

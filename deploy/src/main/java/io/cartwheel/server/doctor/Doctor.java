@@ -36,9 +36,7 @@ public final class Doctor {
     List<Finding> security = new ArrayList<>(onEachNode(survey, NodeChecks::security));
     security.addAll(ClusterChecks.passwords(survey));
     checks.put("security", security);
-    if (BackupCheck.isPossible(survey)) {
-      checks.put("backup", BackupCheck.examine(survey));
-    }
+    checks.put("backup", BackupCheck.examine(survey));
     if (survey.nodes().stream().anyMatch(node -> node.info().number("site_lag") > 0)) {
       checks.put("sites", List.of());
     }

@@ -82,7 +82,7 @@ final class GatewayCheck {
     for (String gateway : survey.gatewayNames()) {
       List<String> missing =
           survey.nodes().stream()
-              .filter(node -> members.contains(node.name()) && node.listsGateways())
+              .filter(node -> members.contains(node.name()))
               .filter(node -> !reaches(node, gateway))
               .map(NodeReport::name)
               .toList();

@@ -11,8 +11,7 @@ final class OpenGatewayCheck {
   private OpenGatewayCheck() {}
 
   static List<Finding> examine(NodeReport gateway, Survey survey) {
-    // An earlier release lacks the field, which says nothing about its password.
-    if (!gateway.info().text(FIELD).equals("0")
+    if (gateway.info().number(FIELD) > 0
         || survey.nodes().stream().noneMatch(member -> member.info().number(FIELD) > 0)) {
       return List.of();
     }

@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Takes a {@link Survey} from inside a node, over its links to its peers. Unlike the client ports,
@@ -21,7 +20,7 @@ public final class PeerSurvey {
   private static final String NO_ANSWER = "it did not answer";
 
   /**
-   * What a node says about itself. Nodes up to release 1.6.0 leave out the two lists.
+   * What a node says about itself.
    *
    * @param info the fields of INFO's sections server, clients, memory and ring
    * @param settings what CONFIG GET shows, which includes no secret
@@ -32,15 +31,14 @@ public final class PeerSurvey {
       String name,
       Map<String, String> info,
       Map<String, String> settings,
-      @Nullable List<Map<String, String>> hints,
-      @Nullable List<Map<String, String>> gateways) {
+      List<Map<String, String>> hints,
+      List<Map<String, String>> gateways) {
     private NodeReport toNodeReport() {
-      return new NodeReport(
-          new Fields(info), new Fields(settings), lines(hints), lines(gateways), gateways != null);
+      return new NodeReport(new Fields(info), new Fields(settings), lines(hints), lines(gateways));
     }
 
-    private static List<Fields> lines(@Nullable List<Map<String, String>> lines) {
-      return lines == null ? List.of() : lines.stream().map(Fields::new).toList();
+    private static List<Fields> lines(List<Map<String, String>> lines) {
+      return lines.stream().map(Fields::new).toList();
     }
   }
 

@@ -61,7 +61,6 @@ final class SeedCheck {
     return node.info().values().getOrDefault("saved_seeds", node.settings().text(SEEDS));
   }
 
-  /** False for a member up to release 1.6.0, which does not tell where its seeds lead. */
   private static boolean lacksSeed(NodeReport node, Survey survey) {
     List<String> lasting = lasting(survey);
     List<String> saved = List.of(seedsAtNextStart(node).split("[\\s,]+", -1));

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/** Serves one connection on loopback, and answers each command as the test says. */
+/** Serves one connection at a time on loopback, and answers each command as the test says. */
 public final class FakeRedis implements AutoCloseable {
   private final ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
 
@@ -20,7 +20,13 @@ public final class FakeRedis implements AutoCloseable {
    * @param answers gives the reply to a command's words, in RESP and without the last line end
    */
   public FakeRedis(Function<List<String>, String> answers) throws IOException {
-    new Thread(() -> serve(answers)).start();
+    new Thread(
+            () -> {
+              while (!server.isClosed()) {
+                serve(answers);
+              }
+            })
+        .start();
   }
 
   public ServerUrl url() {
@@ -38,7 +44,9 @@ public final class FakeRedis implements AutoCloseable {
         client.getOutputStream().write((answers.apply(words) + "\r\n").getBytes(UTF_8));
       }
     } catch (IOException e) {
-      throw new UncheckedIOException(e);
+      if (!server.isClosed()) {
+        throw new UncheckedIOException(e);
+      }
     }
   }
 

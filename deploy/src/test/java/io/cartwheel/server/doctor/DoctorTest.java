@@ -1,7 +1,6 @@
 package io.cartwheel.server.doctor;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.node.DrainAdmin;
@@ -26,7 +25,7 @@ class DoctorTest {
   private static final String HEALTHY_INFO =
       "state=ok cartwheel_version=1 max_file_descriptors=65536 connected_clients=1 maxclients=10000"
           + " storage_disk_free=50000000000 heap_max=2000000000 heap_after_gc=500000000"
-          + " memory_limit=8000000000";
+          + " memory_limit=8000000000 backup_age_seconds=-1";
 
   private final Map<String, Node> nodes = new TreeMap<>();
   private final Map<String, String> silent = new TreeMap<>();
@@ -49,7 +48,7 @@ class DoctorTest {
       textBlock =
           """
           info     | state=no-quorum               | members FAILURE b cannot serve all requests: no-quorum
-          info     | state=drained                 | members WARNING b is drained
+          info     | reason_drained=why            | members WARNING b is drained
           info     | members_reachable=2           | members FAILURE b reaches only 2 of 3
           info     | cartwheel_version=2           | members WARNING the versions differ: '1' on a, c; '2' on b
           info     | upgrade_pending=1             | members WARNING an upgrade is not finalized
@@ -57,11 +56,11 @@ class DoctorTest {
           ring     | clock-ahead-ms=-6000          | clocks FAILURE the clock of b is 6000 ms behind
           info     | max_file_descriptors=1024     | descriptors WARNING b may open only 1024 files
           info     | connected_clients=9500        | descriptors WARNING b has 9500 of at most 10000
-          info     | storage_disk_low=1            | disk FAILURE b stores no more values
+          info     | reason_disk_low=why           | disk FAILURE b why
           info     | storage_disk_free=900000000   | disk WARNING b has only 858 MiB of disk free
           ring     | bytes=60000000000             | disk WARNING b has only 46 GiB of disk free, beside 55 GiB
-          info     | storage_stalled=1             | disk FAILURE b has a storage engine that accepts no writes
-          info     | storage_unreachable=1         | disk FAILURE b cannot reach its database
+          info     | reason_storage_stalled=why    | disk FAILURE b why
+          info     | reason_storage_unreachable=why | disk FAILURE b why
           info     | heap_max=268435456            | heap WARNING b has a heap of only 256 MiB
           info     | heap_after_gc=1800000000      | heap WARNING b still uses 1716 MiB
           info     | memory_limit=2200000000       | heap FAILURE b has a heap of 1907 MiB in 2098 MiB
@@ -72,8 +71,8 @@ class DoctorTest {
           hints    | target=c count=7 paused=yes oldest-ms=0 | hints WARNING b holds 7 hints for c, the oldest for 0 s, and delivery is paused
           hints    | target=c oldest-ms=90000      | hints WARNING b holds 0 hints for c, the oldest for 90 s, although
           info     | hints_dropped=5 ring_partitions_not_current=1 | hints WARNING b has dropped 5 hints
-          info     | transaction_blocked_keys=2 | linearizable FAILURE b has 2 blocked keys
-          info     | ring_partitions_without_vote=3 | linearizable WARNING b does not count
+          info     | reason_keys_blocked=why       | linearizable FAILURE b why
+          info     | reason_without_vote=why       | linearizable WARNING b why
           info     | tls_certificate_expiry=86400000 | security WARNING the certificate of b, or one of its issuers, expires at 1970-01-02
           info     | tls_certificate_expiry=1000 server_time_usec=2000000 | security FAILURE the certificate of b, or one of its issuers, has expired
           info     | tls_reload_failing=1          | security FAILURE the TLS files of b have changed
@@ -82,7 +81,7 @@ class DoctorTest {
           info     | transport_old_secret=1        | security WARNING b still accepts the former cluster.secret
           info     | import_stalled=1 import_lag_seconds=9 | import FAILURE the import is stalled 9 s behind
           info     | import_state=following import_lag_seconds=61 | import WARNING the import is 61 s behind
-          info     | site_lag=31000                | sites WARNING b finds another site 31 s behind
+          info     | reason_site_lagging=why       | sites WARNING b why
           info     | backup_age_seconds=108001     | backup WARNING the latest complete backup is 30 hours old
           info     | backup_age_seconds=-1 uptime_in_seconds=172801 | backup WARNING the cluster has recorded no backup
           info     | refused_peer0=host=::1,name=g,role=gateway | gateways WARNING gateway g at ::1 is locked out: its handshakes with b fail
@@ -100,7 +99,7 @@ class DoctorTest {
 
   @Test
   void nodeThatWarmsUp_isNotTakenForDrained() {
-    nodes.get("b").info.put("state", DrainAdmin.WARMING_UP);
+    nodes.get("b").info.putAll(Map.of("state", DrainAdmin.WARMING_UP, "reason_warming_up", "why"));
 
     assertFindings("members WARNING b is warming up");
   }
@@ -241,13 +240,6 @@ class DoctorTest {
     nodes.get("b").info.put("backup_age_seconds", "999999");
     nodes.get("c").info.put("backup_age_seconds", "108000");
     assertFindings();
-  }
-
-  @Test
-  void backup_isNotCalledOk_ifNoNodeTellsItsAge() {
-    assertFalse(Doctor.examine(survey(), Set.of()).containsKey("backup"));
-    nodes.get("a").info.put("backup_age_seconds", "-1");
-    assertEquals(List.of(), Doctor.examine(survey(), Set.of()).get("backup"));
   }
 
   @Test

@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Member b asks; a is the other member, w waits to join, and g is a gateway. */
@@ -45,8 +44,8 @@ class PeerSurveyTest implements PeerSurvey.Peers {
     return ask(memberByGateway.keySet());
   }
 
-  private void answers(String name, @Nullable List<Map<String, String>> gateways) {
-    answering.put(name, new Report(name, Map.of("node_name", name), Map.of(), null, gateways));
+  private void answers(String name, List<Map<String, String>> gateways) {
+    answering.put(name, new Report(name, Map.of("node_name", name), Map.of(), List.of(), gateways));
   }
 
   private Optional<Survey> take() {
@@ -78,15 +77,6 @@ class PeerSurveyTest implements PeerSurvey.Peers {
     answers("b", List.of());
     assertEquals(List.of("gateway g is out of contact with b"), gatewayProblems());
     assertEquals(Map.of("g", "a"), relays);
-  }
-
-  @Test
-  void memberOfAnEarlierRelease_isNotSaidToMissTheGateways() {
-    answers("a", null);
-    answers("b", REACHES_G);
-    answers("g", List.of());
-
-    assertEquals(List.of(), gatewayProblems());
   }
 
   @Test
