@@ -116,54 +116,60 @@ public final class MembershipEvents {
 
   /** A peer tells or asks something. */
   public void onMessage(NodeName from, Control message) {
-    if (message instanceof Heartbeat heartbeat) {
-      parts.liveness.onHeartbeat(from, heartbeat);
-      // A gateway has no news of the ring, and asks for what it lacks.
-      if (!parts.leases.granted().isSeatless(from)) {
-        parts.gossip.onDigest(from, heartbeat.ring());
+    switch (message) {
+      case Heartbeat heartbeat -> onHeartbeat(from, heartbeat);
+      case Control.TellTable told -> {
+        parts.keyspaces.checkEngine(told.keyspaces());
+        onGossip(from, told);
+        parts.proposals.onTable(from, told);
       }
-      parts.keyspaces.onReport(from, heartbeat.keyspaces());
-      parts.proposals.resume();
-    } else if (message instanceof Control.TellTable told) {
-      parts.keyspaces.checkEngine(told.keyspaces());
-      parts.gossip.onMessage(from, told);
-      formIfPossible();
-      parts.proposals.onTable(from, told);
-    } else if (message instanceof Control.AskConfigured) {
-      parts.links.send(from, new Control.TellConfigured(parts.configured.get()));
-    } else if (message instanceof Control.TellConfigured told) {
-      parts.configured.onTold(from, told);
-    } else if (message instanceof Control.MissingPeers notice) {
-      parts.liveness.onMissingPeers(from, notice);
-    } else if (message instanceof Control.LostLocks) {
-      parts.heartbeats.reports().onLostLocks(from);
-    } else if (message instanceof Control.TellKeyspaces told) {
-      parts.keyspaces.onTold(told);
-    } else if (message instanceof Control.TellVersion told) {
-      parts.versions.onTold(from, told);
-    } else if (message instanceof Control.TellSettings told) {
-      parts.memberSettings.onTold(from, told);
-      parts.profiles.review();
-    } else if (message instanceof Control.TellMachine told) {
-      parts.machines.onTold(from, told);
-    } else if (message instanceof Control.OfferSettings offer) {
-      parts.profiles.onOffer(from, offer);
-    } else if (message instanceof Control.SettingsReceived received) {
-      parts.offer.onReceived(from, received);
-    } else if (message instanceof Control.AskAddresses asked) {
-      parts.links.send(
-          from,
-          DialledAddresses.answer(
-              asked,
-              parts.bootstrap.seats(),
-              parts.reachability.connected(),
-              parts.links.opened()));
-    } else if (message instanceof Control.TellAddresses told) {
-      parts.addresses.onTold(told, parts.links.opened());
-    } else {
-      parts.gossip.onMessage(from, message);
-      formIfPossible();
+      case AskTable _,
+          Control.AskEntry _,
+          Control.CompareRing _,
+          Control.TellRing _,
+          Control.TellRestore _ ->
+          onGossip(from, message);
+      case Control.AskConfigured _ ->
+          parts.links.send(from, new Control.TellConfigured(parts.configured.get()));
+      case Control.TellConfigured told -> parts.configured.onTold(from, told);
+      case Control.MissingPeers notice -> parts.liveness.onMissingPeers(from, notice);
+      case Control.LostLocks _ -> parts.heartbeats.reports().onLostLocks(from);
+      case Control.TellKeyspaces told -> parts.keyspaces.onTold(told);
+      case Control.TellVersion told -> parts.versions.onTold(from, told);
+      case Control.TellSettings told -> {
+        parts.memberSettings.onTold(from, told);
+        parts.profiles.review();
+      }
+      case Control.TellMachine told -> parts.machines.onTold(from, told);
+      case Control.OfferSettings offer -> parts.profiles.onOffer(from, offer);
+      case Control.SettingsReceived received -> parts.offer.onReceived(from, received);
+      case Control.AskAddresses asked -> onAskAddresses(from, asked);
+      case Control.TellAddresses told -> parts.addresses.onTold(told, parts.links.opened());
+      case Control.OfDisk _, Control.OfBackup _ ->
+          throw new IllegalArgumentException(message + " is not for membership");
     }
+  }
+
+  private void onHeartbeat(NodeName from, Heartbeat heartbeat) {
+    parts.liveness.onHeartbeat(from, heartbeat);
+    // A gateway has no news of the ring, and asks for what it lacks.
+    if (!parts.leases.granted().isSeatless(from)) {
+      parts.gossip.onDigest(from, heartbeat.ring());
+    }
+    parts.keyspaces.onReport(from, heartbeat.keyspaces());
+    parts.proposals.resume();
+  }
+
+  private void onGossip(NodeName from, Control message) {
+    parts.gossip.onMessage(from, message);
+    formIfPossible();
+  }
+
+  private void onAskAddresses(NodeName from, Control.AskAddresses asked) {
+    parts.links.send(
+        from,
+        DialledAddresses.answer(
+            asked, parts.bootstrap.seats(), parts.reachability.connected(), parts.links.opened()));
   }
 
   private void onListened() {
