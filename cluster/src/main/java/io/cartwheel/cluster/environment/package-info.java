@@ -3,7 +3,8 @@
  * turns, the space on its disk, and a memory that survives the process. They come in through
  * constructors; the production versions are in {@code transport}, next to threads and sockets, in
  * {@code replica.rows}, and in the server. {@code ByteBudget} bounds the memory used for others,
- * and {@code Backoff} computes the delays between retries.
+ * {@code Backoff} computes the delays between retries, and {@code Invariants} stops a node whose
+ * state is wrong.
  *
  * <p>May import nothing of Cartwheel. Start with {@link
  * io.cartwheel.cluster.environment.EventLoop}.

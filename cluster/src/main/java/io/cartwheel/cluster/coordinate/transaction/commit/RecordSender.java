@@ -11,7 +11,6 @@ import io.cartwheel.cluster.message.TransactionMessages.Verdict;
 import io.cartwheel.cluster.ring.NodeName;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 
 /**
  * Sends a commit record to the attempt's witnesses, chunk by chunk, until one of them has stored
@@ -28,6 +27,14 @@ public final class RecordSender extends Operation {
     /** No witness has been sent all rows, so none can ever deliver them. */
     NOT_COMMITTED,
     IN_DOUBT
+  }
+
+  /** The attempt. */
+  public interface Listener {
+    /** The last chunk of the rows is about to leave for the first time. */
+    void onLastChunk();
+
+    void onDecision(Decision decision);
   }
 
   private final class Copy {
@@ -52,7 +59,10 @@ public final class RecordSender extends Operation {
       int sent = index;
       byte[] chunk = record.chunk(sent);
       chunkBytes = chunk.length;
-      mayBeComplete |= record.hasRows() && sent == record.chunkCount() - 1;
+      if (!mayBeComplete && record.hasRows() && sent == record.chunkCount() - 1) {
+        mayBeComplete = true;
+        listener.onLastChunk();
+      }
       long id =
           call(
               witness,
@@ -110,7 +120,7 @@ public final class RecordSender extends Operation {
   private final CommitRecord record;
   private final WitnessMerges merges;
   private final boolean toDisk;
-  private final Consumer<Decision> done;
+  private final Listener listener;
   private final List<Copy> copies = new ArrayList<>(2);
   private final Deadline deadline;
   private long progressNanos;
@@ -126,13 +136,13 @@ public final class RecordSender extends Operation {
       CommitRecord record,
       WitnessMerges merges,
       boolean toDisk,
-      Consumer<Decision> done) {
+      Listener listener) {
     super(shard);
     this.attempt = attempt;
     this.record = record;
     this.merges = merges;
     this.toDisk = toDisk;
-    this.done = done;
+    this.listener = listener;
     this.deadline = shard.time().deadlineIn(PATIENCE * shard.settings().requestTimeoutNanos());
     this.progressNanos = shard.time().machineNanos();
     attempt.witnesses().forEach(witness -> copies.add(new Copy(witness)));
@@ -190,6 +200,6 @@ public final class RecordSender extends Operation {
 
   private void finish(Decision decision) {
     end();
-    done.accept(decision);
+    listener.onDecision(decision);
   }
 }
