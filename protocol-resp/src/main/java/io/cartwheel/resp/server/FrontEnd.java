@@ -237,7 +237,7 @@ public final class FrontEnd {
 
   private void watchQuorum() {
     if (services.shedding().onTick()) {
-      registry.all().forEach(session -> session.loop().execute(session::onCutOff));
+      registry.all().forEach(session -> session.loop().execute(session.closing()::onCutOff));
     }
     if (!closed) {
       shares.get(0).loop.schedule(Shedding.TICK_MILLIS, this::watchQuorum);

@@ -34,14 +34,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One client's connection, from its first byte to its last. It wires the session's parts together,
- * and decides when the socket is read and when it is closed. {@link SessionTurn} parses and begins
- * the commands. On its loop, unless said otherwise.
+ * and decides when the socket is read. {@link SessionTurn} parses and begins the commands, and
+ * {@link SessionClosing} ends the session. On its loop, unless said otherwise.
  */
 final class Session implements SessionTurn.Host {
   private static final Logger LOG = LoggerFactory.getLogger(Session.class);
-
-  /** A client that has taken nothing of its last replies for this long is not waited for. */
-  private static final int CLOSE_SECONDS = 10;
 
   private final Channel channel;
   private final SessionScheduler scheduler;
@@ -61,6 +58,7 @@ final class Session implements SessionTurn.Host {
   private final SessionMemory memory;
   private final SessionTurn turn;
   private final StuckDetector stuck;
+  private final SessionClosing closing;
 
   /** What the last turn has named. */
   private Wakeup awaited = Wakeup.INPUT;
@@ -70,19 +68,6 @@ final class Session implements SessionTurn.Host {
 
   /** Whether it has asked for a turn, which will come. */
   private boolean waiting;
-
-  private boolean finishing;
-  private boolean hasClosed;
-
-  /** Whether the client has said, in good order, that it will send no more. */
-  private boolean saidAll;
-
-  /** Whether its next bytes may be a late retransmission: see {@link #onCutOff}. */
-  private boolean mayBeLate;
-
-  private volatile boolean closing;
-
-  private volatile boolean gone;
 
   Session(
       Channel channel,
@@ -122,6 +107,7 @@ final class Session implements SessionTurn.Host {
     this.turn =
         new SessionTurn(this, scheduler, intake, commands, memory, new ReplyCredit(memory, watch));
     this.stuck = new StuckDetector(memory.parts, commands);
+    this.closing = new SessionClosing(this, channel, caller, memory.parts, commands);
   }
 
   private long incompleteBytes() {
@@ -135,6 +121,10 @@ final class Session implements SessionTurn.Host {
 
   ClientState client() {
     return client;
+  }
+
+  SessionClosing closing() {
+    return closing;
   }
 
   SessionShedding shedding() {
@@ -188,7 +178,7 @@ final class Session implements SessionTurn.Host {
   void onBytes(ByteBuf bytes) {
     metrics.inputBytes.inc(bytes.readableBytes());
     metrics.reads.inc();
-    if (!closing) {
+    if (!isClosing()) {
       if (input.isParsed()) {
         replies.onBurst();
       }
@@ -204,50 +194,10 @@ final class Session implements SessionTurn.Host {
     }
   }
 
-  /**
-   * The connection is gone, and nobody takes the replies to what still runs. If it broke, commands
-   * that have not begun never will: their client may have sent them again elsewhere, and later ones
-   * after them. But if the client had said that it would send no more, it may just have closed
-   * without waiting for the replies, and all of them are carried out.
-   */
   void onClosed() {
-    hasClosed = true;
-    if (!saidAll) {
-      gone = true;
-      if (mayHaveTimedOut()) {
-        caller.onAbandoned();
-      }
-    }
-    if (gone) {
-      closing = true;
-      drop();
-    }
+    closing.onSocketClosed();
     scheduler.remove(this);
     count();
-  }
-
-  /**
-   * The client sends no more; what it has sent is answered, then the connection is closed. But a
-   * client that has closed while this node could not answer may have given its commands up, so
-   * those that have not begun, or need a new attempt, get an error.
-   */
-  void onInputEnd() {
-    if (caller.isAbandoned()) {
-      return;
-    }
-    if (saidAll || !(mayBeLate || mayHaveTimedOut())) {
-      saidAll = true;
-    } else {
-      if (!input.isParsed() || replies.first() != null) {
-        metrics.connectionsAbandoned.inc();
-      }
-      caller.onAbandoned();
-    }
-    finish();
-  }
-
-  private boolean mayHaveTimedOut() {
-    return isHeldUp() || shedding().isStuckInOutage();
   }
 
   @Override
@@ -255,19 +205,10 @@ final class Session implements SessionTurn.Host {
     return scheduler.pauses.isWaking() || services.coordinator().awaitsLease();
   }
 
-  /**
-   * The node has begun shedding. An unused connection stays open, since it may be an operator's. If
-   * the cut has hit its client too, its first command can arrive long after that has given up.
-   */
-  void onCutOff() {
-    mayBeLate = !shedding().usesData();
-    shedding().onCutOff();
-  }
-
   @Override
   public void hangUp() {
     output.lingerAtClose();
-    finish();
+    closing.drain();
   }
 
   @Override
@@ -282,39 +223,12 @@ final class Session implements SessionTurn.Host {
 
   @Override
   public void disconnect() {
-    closing = true;
-    gone = true;
-    var _ = channel.close();
-  }
-
-  /** No more bytes are read; what was read is answered, then the connection is closed. */
-  private void finish() {
-    finishing = true;
-    input.end();
-    await();
+    closing.disconnect();
   }
 
   @Override
   public void closeAfterReplies() {
-    closing = true;
-    input.end();
-  }
-
-  /**
-   * CLIENT KILL: closes the connection at once, except that replies still leave if they can do so
-   * at once. What has not begun never will. From any thread.
-   */
-  void kill() {
-    scheduler.loop.execute(() -> {
-      closeAfterReplies();
-      gone = true;
-      drop();
-      if (output.isStuck()) {
-        disconnect();
-      } else {
-        output.closeWhenSent();
-      }
-    });
+    closing.closeAfterReplies();
   }
 
   @Override
@@ -355,13 +269,6 @@ final class Session implements SessionTurn.Host {
     disconnect();
   }
 
-  /** Forgets what has not begun. */
-  private void drop() {
-    intake.paused().drop();
-    commands.drop();
-    input.drop();
-  }
-
   @Override
   public void onReplyMode(ReplyMode mode) {
     commands.onReplyMode(mode);
@@ -390,7 +297,8 @@ final class Session implements SessionTurn.Host {
   @Override
   public void await() {
     boolean mayBegin = commands.peek() != null || commands.isByItems() || intake.paused().isThere();
-    if (!waiting && (input.isReadable() || mayBegin || closing || finishing)) {
+    if (!waiting
+        && (input.isReadable() || mayBegin || closing.phase() != SessionClosing.Phase.OPEN)) {
       waiting = true;
       scheduler.await(this);
     }
@@ -405,38 +313,27 @@ final class Session implements SessionTurn.Host {
   @Override
   public void take(int most) {
     running = true;
-    mayBeLate &= input.isParsed();
+    closing.beforeTurn();
     try {
       awaited = turn.run(most);
       waiting = awaited.isQueued();
-      if (gone) {
-        drop();
-      }
+      closing.dropIfGone();
     } finally {
       running = false;
     }
     pauseOrRead();
-    if (finishing && client.blocking().isOn()) {
-      // It might wait for ever, for a client that has probably gone. Redis, too, hangs up.
-      kill();
-    }
-    boolean allRead = closing || (finishing && input.isParsed() && !intake.paused().isThere());
-    if (allRead && replies.first() == null) {
-      closing = true;
-      input.drop();
-      output.closeWhenSent();
-    }
+    closing.afterTurn();
     count();
   }
 
   @Override
   public boolean isClosing() {
-    return closing;
+    return !closing.phase().parsesCommands();
   }
 
   @Override
   public boolean isGone() {
-    return gone;
+    return closing.phase() == SessionClosing.Phase.GONE;
   }
 
   /**
@@ -481,11 +378,11 @@ final class Session implements SessionTurn.Host {
 
   @Override
   public void count() {
-    if (hasClosed) {
+    if (closing.isSocketClosed()) {
       // Not just once: commands may still be carried out after the connection has closed.
       monitor.end();
       client.onClosed();
-      if (closing) {
+      if (isClosing()) {
         memory.onEnded();
       }
     }
@@ -500,7 +397,7 @@ final class Session implements SessionTurn.Host {
     String reason = watch.onSecond(hasCommands, client.isSubscribed());
     memory.onSecond(watch.silentMillis(), awaited);
     pushes.onSecond();
-    if (reason != null && !closing) {
+    if (reason != null && !isClosing()) {
       metrics.connectionsClosedOutput.inc();
       breakOff(reason);
     }
@@ -514,7 +411,7 @@ final class Session implements SessionTurn.Host {
             && input.isParsed()
             && idleTimeoutMillis > 0
             && watch.silentMillis() >= idleTimeoutMillis;
-    if (isIdle || (closing && watch.secondsStill() > CLOSE_SECONDS)) {
+    if (isIdle || closing.isOverdue(watch.secondsStill())) {
       disconnect();
     }
   }

@@ -51,7 +51,7 @@ final class SessionHandler extends ChannelInboundHandlerAdapter {
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     if (event instanceof ChannelInputShutdownEvent || event == SslCloseCompletionEvent.SUCCESS) {
-      scheduler.loop.run(session::onInputEnd);
+      scheduler.loop.run(session.closing()::onInputEnd);
     }
   }
 

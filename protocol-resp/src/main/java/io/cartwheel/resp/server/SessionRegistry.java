@@ -164,7 +164,9 @@ final class SessionRegistry implements Clients {
     Runnable answer =
         () -> {
           done.accept(victims.size());
-          victims.stream().filter(one -> one.client() == caller).forEach(Session::kill);
+          victims.stream()
+              .filter(one -> one.client() == caller)
+              .forEach(one -> one.closing().kill());
         };
     Fanout.run(
         others.size(),
@@ -175,7 +177,7 @@ final class SessionRegistry implements Clients {
 
   /** Does not wait for the socket, which stays open while a slow client takes its last replies. */
   private void kill(Session victim, Runnable ended) {
-    victim.kill();
+    victim.closing().kill();
     victim
         .loop()
         .execute(() -> {
