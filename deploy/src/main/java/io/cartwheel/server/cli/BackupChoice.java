@@ -20,11 +20,9 @@ import java.util.stream.Collectors;
 final class BackupChoice {
   private final SortedMap<Instant, String> readings;
   private final Instant now;
-  private final boolean hasCapitalM;
 
   BackupChoice(String time, ZonedDateTime now) {
     this.now = now.toInstant();
-    this.hasCapitalM = TimeText.hasCapitalM(time);
     try {
       this.readings = TimeText.readings(time, now);
     } catch (IllegalArgumentException e) {
@@ -38,10 +36,6 @@ final class BackupChoice {
    * @param backups when each was made, by ID; not empty
    */
   String among(SortedMap<String, Instant> backups, Consumer<String> notes) throws IOException {
-    if (hasCapitalM) {
-      notes.accept(
-          "warning: --before reads M as minutes, whereas Grafana means months; for a month, write 30d");
-    }
     Optional<String> chosen = latestBefore(readings.firstKey(), backups);
     if (!chosen.equals(latestBefore(readings.lastKey(), backups))) {
       List<String> meanings = new ArrayList<>();

@@ -6,82 +6,64 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
+import java.time.MonthDay;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.time.format.ResolverStyle;
-import java.time.temporal.ChronoUnit;
+import java.time.temporal.ChronoField;
+import java.time.temporal.TemporalAccessor;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.IntStream;
 
-/** Reads a point in time as people, logs, {@code date} and {@code git log} write it. Pure. */
+/**
+ * Reads a point in time in ISO 8601, as {@code date} and {@code journalctl} print it, or as an age.
+ */
 final class TimeText {
   static final String EXAMPLES =
       "2027-01-04T14:30:00Z, '2027-01-04 15:30 +01:00', 'yesterday 14:30', '2h ago', or Unix time";
 
+  /** Seconds, and then a fraction, or the digits of milli-, micro- or nanoseconds. */
   private static final Pattern UNIX =
-      Pattern.compile("@?(\\d{10})(?:\\.|(?=(?:\\d{3})*$))(\\d{1,9})?");
-  private static final String AMOUNT =
-      "(\\d{1,6}) ?(s|secs?|seconds?|m|mins?|minutes?|h|hrs?|hours?|d|days?|w|weeks?)(?![a-z])";
-  private static final Pattern AGO = Pattern.compile("(?:now ?)?-? ?(?:" + AMOUNT + " ?)+(?:ago)?");
+      Pattern.compile("@?(\\d{10})(?:\\.(\\d{1,9})|((?:\\d{3}){0,3}))");
 
-  /** The basic format of ISO 8601, which the IDs of backups have. */
-  private static final Pattern COMPACT = Pattern.compile("(?i)^(\\d{8})T(\\d\\d)(\\d\\d)(\\d\\d)");
+  /** Only in lower case, because M means months in Grafana. */
+  private static final Pattern AGO =
+      Pattern.compile(
+          "(\\d{1,6}) ?(s|secs?|seconds?|m|mins?|minutes?|h|hrs?|hours?|d|days?|w|weeks?) ago");
 
-  /** As in the access logs of Apache and nginx. */
-  private static final Pattern ACCESS_LOG = Pattern.compile("^(\\d\\d)/([A-Za-z]{3})/(\\d{4}):");
+  /** {@code date} prints the year last. */
+  private static final Pattern WITH_TIME =
+      Pattern.compile(
+          "(?i)(?<day>.+?)[ T](?<time>\\d\\d?:[\\d:.,]+(?: [AP]M)?) ?(?<zone>[A-Z+-]\\S*)?(?<year> \\d{4})?");
+
+  private static final DateTimeFormatter DAY =
+      strict(builder().appendPattern("[EEE[,] ][uuuu-MM-dd][MMM d[ uuuu]][d MMM uuuu]"));
+
+  private static final DateTimeFormatter TIME =
+      strict(
+          builder()
+              .appendPattern("[h:mm[:ss] a][H:mm[:ss")
+              .appendFraction(ChronoField.NANO_OF_SECOND, 0, 9, true));
 
   /**
-   * Go, and so Helm and Docker, print the zone's name after its offset; Java adds it in brackets.
+   * Other abbreviations, such as CST and IST, stand for several zones; java.time would pick one.
    */
-  private static final Pattern NAMED_OFFSET =
-      Pattern.compile("( [+-]\\d{4}|[+-]\\d\\d:\\d\\d)(?: [A-Z]{3,5}| [+-]\\d{2,4}|\\[.+])$");
-
-  private static final Pattern FULL_HOUR = Pattern.compile("(?i)(?<!\\S)(\\d{1,2}) ?([ap]m)\\b");
-
-  private static final Pattern CLOCK =
-      Pattern.compile(
-          "(?i)(?:^| |(?<=\\d)T)(\\d{1,2}):(\\d\\d)(?::(\\d\\d)(?:[.,](\\d{1,9}))?)?(?: ?([ap])m\\b)?");
-
-  /** Searched for after the time of day. */
-  private static final Pattern ZONE =
-      Pattern.compile(
-          "(?:UTC|GMT)?[+-]\\d{1,2}(?::?\\d\\d)?(?![\\d-])|[A-Za-z]+/[\\w/+-]+|\\b(?:(?i:z|utc|gmt)|[A-Z]{3,5})\\b");
-
-  /** Other abbreviations, such as CST and IST, stand for several zones. */
-  private static final Map<String, Integer> ZONE_HOURS =
+  private static final Map<String, String> ABBREVIATIONS =
       Map.of(
-          "CET", 1, "CEST", 2, "EET", 2, "EEST", 3, "JST", 9, "EST", -5, "EDT", -4, "MDT", -6,
-          "PST", -8, "PDT", -7);
+          "CET", "+1", "CEST", "+2", "EET", "+2", "EEST", "+3", "JST", "+9", "EST", "-5", "EDT",
+          "-4", "MDT", "-6", "PST", "-8", "PDT", "-7");
 
-  /** As journalctl and syslog write a day. */
-  private static final Pattern WITHOUT_YEAR = Pattern.compile("[A-Za-z]{3,9} \\d{1,2}");
-
-  private static final Pattern CAPITAL_M = Pattern.compile("\\d ?M(?![A-Za-z])");
-
-  private static final List<String> DATES =
-      List.of(
-          "[EEE ]uuuu-M-d",
-          "uuuu/M/d",
-          "uuuuMMdd",
-          "d.M.uuuu",
-          "M/d/uuuu",
-          "d/M/uuuu",
-          "[EEE ]d MMM uuuu",
-          "[EEE ]MMM d uuuu",
-          "d MMMM uuuu",
-          "MMMM d uuuu");
+  private static final ZoneId UTC = ZoneId.of("UTC");
 
   private TimeText() {}
 
@@ -92,71 +74,47 @@ final class TimeText {
    * @throws IllegalArgumentException with a message for users
    */
   static SortedMap<Instant, String> readings(String given, ZonedDateTime now) {
-    String text = given.strip();
-    Instant exact =
-        exactTime(text.toLowerCase(Locale.ROOT).replaceFirst("^an? ", "1 "), now.toInstant());
+    String text = given.strip().replaceAll("\\h+", " ");
+    Matcher unix = UNIX.matcher(text);
+    if (unix.matches()) {
+      String fraction = Objects.requireNonNullElse(unix.group(2), unix.group(3));
+      return only(Instant.EPOCH.plus(Duration.parse("PT" + unix.group(1) + "." + fraction + "S")));
+    }
+    Matcher ago = AGO.matcher(text);
+    if (ago.matches()) {
+      Duration age = unit(ago.group(2)).multipliedBy(Long.parseLong(ago.group(1)));
+      return only(now.toInstant().minus(age));
+    }
     try {
-      return exact != null
-          ? new TreeMap<>(Map.of(exact, "UTC"))
-          : calendarTimes(normalized(text), now);
-    } catch (DateTimeException e) {
+      return calendarTimes(text, now);
+    } catch (DateTimeException _) {
       throw malformed();
     }
   }
 
-  /** Whether the text has the unit M, which means minutes here and months in Grafana. */
-  static boolean hasCapitalM(String text) {
-    return CAPITAL_M.matcher(text).find();
+  private static SortedMap<Instant, String> only(Instant time) {
+    return new TreeMap<>(Map.of(time, UTC.getId()));
   }
 
-  /** Rewrites other notations into those of {@link #CLOCK}, {@link #ZONE} and {@link #DATES}. */
-  private static String normalized(String given) {
-    String text = COMPACT.matcher(given).replaceFirst("$1 $2:$3:$4");
-    text = ACCESS_LOG.matcher(text).replaceFirst("$1 $2 $3 ");
-    text = NAMED_OFFSET.matcher(text).replaceFirst("$1");
-    return FULL_HOUR.matcher(text).replaceFirst("$1:00 $2");
-  }
-
-  private static @Nullable Instant exactTime(String text, Instant now) {
-    Matcher unix = UNIX.matcher(text);
-    if (unix.matches()) {
-      return Instant.ofEpochSecond(Long.parseLong(unix.group(1))).plusNanos(nanos(unix.group(2)));
-    } else if (!text.equals("now") && !AGO.matcher(text).matches()) {
-      return null;
-    }
-    return now.minus(
-        Pattern.compile(AMOUNT)
-            .matcher(text)
-            .results()
-            .map(
-                amount -> unit(amount.group(2)).getDuration().multipliedBy(number(amount.group(1))))
-            .reduce(Duration.ZERO, Duration::plus));
-  }
-
-  private static ChronoUnit unit(String word) {
+  private static Duration unit(String word) {
     return switch (word.charAt(0)) {
-      case 's' -> ChronoUnit.SECONDS;
-      case 'm' -> ChronoUnit.MINUTES;
-      case 'h' -> ChronoUnit.HOURS;
-      case 'd' -> ChronoUnit.DAYS;
-      default -> ChronoUnit.WEEKS;
+      case 's' -> Duration.ofSeconds(1);
+      case 'm' -> Duration.ofMinutes(1);
+      case 'h' -> Duration.ofHours(1);
+      case 'd' -> Duration.ofDays(1);
+      default -> Duration.ofDays(7);
     };
   }
 
   private static SortedMap<Instant, String> calendarTimes(String text, ZonedDateTime now) {
-    Matcher clock = CLOCK.matcher(text);
-    LocalTime time = LocalTime.MIDNIGHT;
-    List<ZoneId> zones = List.of(ZoneId.of("UTC"), now.getZone());
     String day = text;
-    if (clock.find()) {
-      time = timeOfDay(clock);
-      Matcher zone = ZONE.matcher(text.substring(clock.end()));
-      zones = zone.find() ? List.of(zone(zone.group(), now)) : zones;
-      day = (text.substring(0, clock.start()) + " " + zone.replaceFirst("")).strip();
-      if (day.isEmpty()) {
-        requirePassed(time, now.withZoneSameInstant(zones.get(zones.size() - 1)));
-        day = "today";
-      }
+    LocalTime time = LocalTime.MIDNIGHT;
+    List<ZoneId> zones = List.of(UTC, now.getZone());
+    Matcher parts = WITH_TIME.matcher(text);
+    if (parts.matches()) {
+      day = parts.group("day") + Objects.requireNonNullElse(parts.group("year"), "");
+      time = LocalTime.parse(parts.group("time").replace(',', '.'), TIME);
+      zones = parts.group("zone") == null ? zones : List.of(zone(parts.group("zone"), now));
     }
     SortedMap<Instant, String> readings = new TreeMap<>();
     for (ZoneId zone : zones) {
@@ -175,42 +133,18 @@ final class TimeText {
     return readings;
   }
 
-  /** Just after midnight, today's 23:50 would select the latest backup, which has the damage. */
-  private static void requirePassed(LocalTime time, ZonedDateTime now) {
-    if (time.isAfter(now.toLocalTime())) {
-      throw new IllegalArgumentException(
-          "is ambiguous: %s is still to come in %s; add the day, as in 'yesterday %s'"
-              .formatted(time, now.getZone(), time));
-    }
-  }
-
-  private static LocalTime timeOfDay(Matcher clock) {
-    int hour = number(clock.group(1));
-    if (clock.group(5) != null) {
-      if (hour > 12) {
-        throw malformed();
-      }
-      hour = hour % 12 + (clock.group(5).equalsIgnoreCase("p") ? 12 : 0);
-    }
-    return LocalTime.of(
-        hour, number(clock.group(2)), number(clock.group(3)), nanos(clock.group(4)));
-  }
-
   private static ZoneId zone(String name, ZonedDateTime now) {
-    Integer hours = ZONE_HOURS.get(name);
     if (name.matches("(?i)z|utc|gmt")) {
-      return ZoneId.of("UTC");
+      return UTC;
     } else if (name.equals(DateTimeFormatter.ofPattern("z", Locale.US).format(now))) {
       return now.getOffset(); // As date prints it on this machine.
-    } else if (hours != null) {
-      return ZoneOffset.ofHours(hours);
-    } else if (name.matches("[A-Z]+")) {
+    } else if (name.matches("[A-Z]+") && !ABBREVIATIONS.containsKey(name)) {
       throw new IllegalArgumentException(
           "has the unknown or ambiguous zone "
               + name
               + "; allowed: UTC, an offset such as +01:00, a name such as Europe/Berlin");
     }
-    return ZoneId.of(name);
+    return ZoneId.of(name, ABBREVIATIONS);
   }
 
   private static LocalDate date(String text, LocalDate today) {
@@ -219,60 +153,31 @@ final class TimeText {
     } else if (text.equalsIgnoreCase("yesterday")) {
       return today.minusDays(1);
     }
-    String words = text.replaceAll("[,\\s]+", " ").strip();
-    if (WITHOUT_YEAR.matcher(words).matches()) {
-      return latestDate(words, today);
-    }
-    List<LocalDate> dates = parseDates(words);
-    if (dates.isEmpty()) {
-      throw malformed();
-    } else if (dates.size() > 1) {
-      throw new IllegalArgumentException(
-          "is ambiguous: the day can be "
-              + dates.get(0)
-              + " or "
-              + dates.get(1)
-              + "; write it that way");
-    }
-    return dates.get(0);
+    TemporalAccessor day = DAY.parse(text);
+    return day.isSupported(ChronoField.YEAR)
+        ? LocalDate.from(day)
+        : latest(MonthDay.from(day), today);
   }
 
   /**
    * A log's day has passed, but it may be tomorrow's date in a zone further west than the log's.
    */
-  private static LocalDate latestDate(String monthAndDay, LocalDate today) {
-    LocalDate latest = today.plusDays(1);
-    return Stream.of(latest.getYear(), latest.getYear() - 1)
-        .flatMap(year -> parseDates(monthAndDay + " " + year).stream())
-        .filter(date -> !date.isAfter(latest))
+  private static LocalDate latest(MonthDay day, LocalDate today) {
+    LocalDate tomorrow = today.plusDays(1);
+    return IntStream.of(tomorrow.getYear(), tomorrow.getYear() - 1)
+        .filter(day::isValidYear)
+        .mapToObj(day::atYear)
+        .filter(date -> !date.isAfter(tomorrow))
         .findFirst()
         .orElseThrow(TimeText::malformed);
   }
 
-  private static List<LocalDate> parseDates(String text) {
-    return DATES.stream().flatMap(pattern -> parseDate(text, pattern).stream()).distinct().toList();
+  private static DateTimeFormatterBuilder builder() {
+    return new DateTimeFormatterBuilder().parseCaseInsensitive();
   }
 
-  private static Optional<LocalDate> parseDate(String text, String pattern) {
-    DateTimeFormatter format =
-        new DateTimeFormatterBuilder()
-            .parseCaseInsensitive()
-            .appendPattern(pattern)
-            .toFormatter(Locale.ENGLISH)
-            .withResolverStyle(ResolverStyle.STRICT);
-    try {
-      return Optional.of(LocalDate.parse(text, format));
-    } catch (DateTimeException otherPattern) {
-      return Optional.empty();
-    }
-  }
-
-  private static int nanos(@Nullable String fraction) {
-    return number((Objects.requireNonNullElse(fraction, "") + "0".repeat(9)).substring(0, 9));
-  }
-
-  private static int number(@Nullable String digits) {
-    return digits == null ? 0 : Integer.parseInt(digits);
+  private static DateTimeFormatter strict(DateTimeFormatterBuilder format) {
+    return format.toFormatter(Locale.ENGLISH).withResolverStyle(ResolverStyle.STRICT);
   }
 
   private static IllegalArgumentException malformed() {

@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -43,28 +42,28 @@ class BackupChoiceTest {
         "2027-01-14 14:30:00,000 UTC",
         "2027-01-14T15:30:00.000000+01:00",
         "2027-01-14 09:30 -0500",
-        "2027/1/14 15:30 Europe/Berlin",
-        "20270114T143000Z",
-        "14.1.2027 15:30 GMT+1",
-        "1/14/2027 2:30 PM UTC",
-        "Thu, 14 Jan 2027 14:30:00 GMT",
-        "Thu Jan 14 15:30:00 CET 2027",
-        "Thu Jan 14 15:30:00 2027 +0100",
-        "January 14, 2027, 14:30 utc",
+        "2027-01-14 15:30 Europe/Berlin",
         "yesterday 14:30Z",
-        "Jan 14 14:30:00 UTC",
-        "2027-01-14 15:30:00.000000000 +0100 CET",
-        "2027-01-14 17:30:00 +0300 +03",
-        "2027-01-14T15:30+01:00[Europe/Berlin]",
-        "Thu 2027-01-14 14:30:00 UTC",
-        "14/Jan/2027:15:30:00 +0100",
-        "yesterday 8pm +05:30",
+        "yesterday 8:00 pm +05:30",
+        "1230m ago",
+        "1230 minutes ago",
+        // From date, in several locales, and with -R, -Ins, --rfc-3339 and +%s.
+        "Thu Jan 14 15:30:00 CET 2027",
+        "Thu Jan 14 02:30:00 PM UTC 2027",
+        "Thu 14 Jan 14:30:00 GMT 2027",
+        "Thu 14 Jan 2027 09:30:00 AM EST",
+        "Thu Jan 14 17:30:00 +03 2027",
+        "Thu, 14 Jan 2027 15:30:00 +0100",
+        "2027-01-14T15:30:00,000000000+01:00",
+        "2027-01-14 15:30:00+01:00",
+        "1799937000",
         "1799937000.000000000",
-        "20h30m",
-        "20 hours 30 minutes ago",
-        "now-1230m",
         "@1799937000",
-        "1799937000000"
+        "1799937000000",
+        // From journalctl, with -o short-iso and short-full.
+        "2027-01-14T15:30:00+0100",
+        "Thu 2027-01-14 14:30:00 UTC",
+        "Jan 14 14:30:00 UTC"
       })
   void usualSpellings_meanTheSameInstant(String time) throws IOException {
     choose(time);
@@ -90,11 +89,11 @@ class BackupChoiceTest {
   @ParameterizedTest
   @CsvSource({
     "2027-01-15, 20270114T020000Z",
-    "9:00, 20270115T020000Z",
-    "20270114T020000Z, 20261025T010000Z",
+    "today 9:00, 20270115T020000Z",
+    "2027-01-14T02:00:00Z, 20261025T010000Z",
     "2027-01-15T02:00:00.4Z, 20270114T020000Z",
-    "an hour ago, 20270115T020000Z",
-    "now, 20270115T020000Z"
+    "2h ago, 20270115T020000Z",
+    "1 day ago, 20270114T020000Z"
   })
   void backup_isStrictlyEarlier_inEveryReading(String time, String expected) throws IOException {
     assertEquals(expected, choose(time));
@@ -108,12 +107,15 @@ class BackupChoiceTest {
           2027-01-15 02:30               | at +01:00 it selects 20270114T020000Z, but in UTC it selects 20270115T020000Z
           2026-10-25 02:30 Europe/Berlin | at +02:00 it selects no backup, but in Europe/Berlin at +01:00
           2026-03-29 02:30 Europe/Berlin | does not exist
-          01/02/2027                     | 2027-01-02 or 2027-02-01
+          01/02/2027                     | is not a time
           2027-01-14 14:30 IST           | ambiguous zone IST
-          23:50                          | as in 'yesterday 23:50'
+          23:50                          | is not a time
           20270114143000                 | is not a time
           2027-02-30                     | is not a time
           25:00                          | is not a time
+          1M ago                         | is not a time
+          Fri Jan 14 14:30:00 UTC 2027   | is not a time
+          yesterday 14:30 PM             | is not a time
           2 months ago                   | is not a time
           2027                           | is not a time
           ''                             | is not a time
@@ -133,11 +135,5 @@ class BackupChoiceTest {
   })
   void dayWithoutAYear_isTheLatestThatHasBegun(String time, Instant inUtc) {
     assertEquals(Set.of(inUtc, inUtc.minusSeconds(3_600)), TimeText.readings(time, NOW).keySet());
-  }
-
-  @Test
-  void capitalM_meansMinutes_withAWarning() throws IOException {
-    assertEquals("20270115T020000Z", choose("now-1M"));
-    assertTrue(notes.get(0).contains("Grafana means months"), notes::toString);
   }
 }
