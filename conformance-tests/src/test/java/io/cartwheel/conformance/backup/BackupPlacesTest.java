@@ -75,7 +75,7 @@ class BackupPlacesTest {
 
       assertEquals(1, run.exitCode());
       assertTrue(
-          run.text().matches("cartwheel: no credentials.*the variables: .*Secret key.*\n"),
+          run.text().matches("cartwheel: no credentials.*EnvironmentVariable[^,]*Secret key.*\n"),
           run.text());
     }
   }

@@ -19,6 +19,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
@@ -112,7 +114,7 @@ final class Bucket implements Closeable {
     S3ClientBuilder client =
         S3Client.builder()
             .httpClient(AwsConnections.client(environment))
-            .credentialsProvider(CredentialSources.find())
+            .credentialsProvider(credentials())
             .region(region(location))
             .overrideConfiguration(all -> all.apiCallAttemptTimeout(ATTEMPT_TIMEOUT))
             // Many other servers lack AWS's trailing checksums; all check Content-MD5.
@@ -126,6 +128,23 @@ final class Bucket implements Closeable {
       return new Bucket(location, client.build(), notes);
     } catch (SdkException | IllegalArgumentException e) {
       throw new IOException("the AWS settings cannot be used: " + e.getMessage(), e);
+    }
+  }
+
+  /** Resolves them at once, so that their lack is not retried like a failed request. */
+  private static AwsCredentialsProvider credentials() throws IOException {
+    DefaultCredentialsProvider chain = DefaultCredentialsProvider.builder().build();
+    try {
+      chain.resolveCredentials();
+      return chain;
+    } catch (SdkException e) {
+      // The message lists the chain's objects, and then each provider's reason.
+      String reasons = String.valueOf(e.getMessage()).replaceFirst("(?s)^.*?\\) : ", "");
+      throw new IOException(
+          "no credentials for S3; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE,"
+              + " or check the role of this machine or pod. Tried: "
+              + reasons.replaceAll("\\p{Cntrl}+", " "),
+          e);
     }
   }
 
