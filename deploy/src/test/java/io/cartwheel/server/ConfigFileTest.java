@@ -34,13 +34,25 @@ class ConfigFileTest {
 
   @Test
   void whatPeopleWrote_keepsItsBytesAndItsOrder() throws IOException {
-    String written = "# caf\u00e9\rcartwheel.timeout = 1\r";
-    Path file = Files.writeString(directory.resolve("a.conf"), written, ISO_8859_1);
+    String written = "\uFEFF# caf\u00e9\rcartwheel.timeout = 1\r";
+    Path file = Files.writeString(directory.resolve("a.conf"), written);
     ConfigFile.rewrite(file, Map.of("timeout", "2"));
     Files.writeString(file, "cartwheel {\n  maxclients = 7\n}\n", StandardOpenOption.APPEND);
     ConfigFile.rewrite(file, Map.of("timeout", "3", "requirepass", "\u00e9#"));
-    assertTrue(Files.readString(file, ISO_8859_1).startsWith(written));
+    assertTrue(Files.readString(file).startsWith(written));
     assertEquals(Map.of("timeout", "3", "maxclients", "7", "requirepass", "\u00e9#"), read(file));
+  }
+
+  @Test
+  void fileThatIsNotUtf8_isNotRewritten() throws IOException {
+    String written = "cartwheel.requirepass = caf\u00e9\n";
+    Path file = Files.writeString(directory.resolve("a.conf"), written, ISO_8859_1);
+
+    IOException refusal =
+        assertThrows(IOException.class, () -> ConfigFile.rewrite(file, Map.of("timeout", "2")));
+
+    assertTrue(refusal.getMessage().contains("not UTF-8"), refusal.getMessage());
+    assertEquals(written, Files.readString(file, ISO_8859_1));
   }
 
   @Test

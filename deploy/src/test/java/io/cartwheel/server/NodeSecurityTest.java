@@ -16,6 +16,7 @@ import io.cartwheel.server.settings.SecuritySettings;
 import io.cartwheel.server.settings.Settings;
 import io.cartwheel.server.support.UserError;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Loading, checking and changing a node's certificates and secrets. */
 @Tag("long")
@@ -87,7 +89,7 @@ class NodeSecurityTest {
           missing.crt   | node.key      | '' | tls-cert-file 'missing.crt' does not exist
           .             | node.key      | '' | tls-cert-file '.' is not a regular file
           node.key      | node.key      | '' | tls-cert-file 'node.key' holds no certificate
-          der.crt       | node.key      | '' | tls-cert-file 'der.crt' holds no certificate
+          der.crt       | node.key      | '' | tls-cert-file 'der.crt' has bytes that are not UTF-8
           cut.crt       | node.key      | '' | tls-cert-file 'cut.crt' is damaged or cut off
           nameless.crt  | node.key      | '' | tls-cert-file 'nameless.crt' holds a certificate that Java refuses (number 1): Empty issuer
           node.crt      | explicit.key  | '' | tls-key-file 'explicit.key' holds a key whose algorithm or curve parameters
@@ -108,6 +110,36 @@ class NodeSecurityTest {
         assertThrows(UserError.class, () -> load(certificate, key, password)).getMessage();
     assertTrue(message.replace(files.directory() + "/", "").startsWith(expected), message);
     assertEquals(1, message.lines().count());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"\n", "\r\n", "\r"})
+  void joinedFiles_load_withTheirByteOrderMarks_andAnyLineEnd(String end) throws IOException {
+    String joined = "\uFEFF" + textOf("chain.crt") + "\uFEFF" + textOf("leaf.key");
+    Files.writeString(Path.of(files.path("joined.pem")), joined.replace("\n", end));
+
+    assertNotNull(load("joined.pem", "joined.pem", "").forPeers().tls());
+    assertEquals(10, daysLeft());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "UTF-16, not UTF-8 in line 1",
+    "UTF-16LE, NUL bytes",
+    "ISO-8859-1, not UTF-8 in line 1"
+  })
+  void otherEncoding_isNamed(Charset charset, String cause) throws IOException {
+    String note = charset.name().startsWith("ISO") ? "friendlyName: caf\u00e9\n" : "";
+    Files.writeString(Path.of(files.path("other.crt")), note + textOf("node.crt"), charset);
+
+    String message =
+        assertThrows(UserError.class, () -> load("other.crt", "node.key", "")).getMessage();
+
+    assertTrue(message.contains(cause) && message.contains("UTF-16"), message);
+  }
+
+  private static String textOf(String file) throws IOException {
+    return Files.readString(Path.of(files.path(file)));
   }
 
   @ParameterizedTest

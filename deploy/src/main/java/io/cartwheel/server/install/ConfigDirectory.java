@@ -1,10 +1,11 @@
 package io.cartwheel.server.install;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.cartwheel.server.support.TextFile;
 import io.cartwheel.storage.DataDirectory;
 import java.io.IOException;
 import java.nio.channels.Channels;
@@ -21,18 +22,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/**
- * A directory of files that only the services' user can read. Texts have one character per byte, so
- * that an operator's comments keep their bytes in any encoding.
- */
+/** A directory of files that only the services' user can read. */
 public record ConfigDirectory(Path path, UserPrincipal user, GroupPrincipal group) {
-  static String bytesOf(Path file) throws IOException {
-    return Files.readString(file, ISO_8859_1);
-  }
-
   Optional<String> read(String name) throws IOException {
     Path file = path.resolve(name);
-    return Files.exists(file) ? Optional.of(bytesOf(file)) : Optional.empty();
+    return Files.exists(file) ? Optional.of(TextFile.read(file)) : Optional.empty();
   }
 
   /** Replaces a file atomically, because a running node may read it at any time. */
@@ -45,7 +39,7 @@ public record ConfigDirectory(Path path, UserPrincipal user, GroupPrincipal grou
             next,
             Set.of(CREATE_NEW, WRITE),
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
-      Channels.newOutputStream(out).write(text.getBytes(ISO_8859_1));
+      Channels.newOutputStream(out).write(text.getBytes(UTF_8));
       handOver(next);
       out.force(true);
       Files.move(next, path.resolve(name), StandardCopyOption.ATOMIC_MOVE);

@@ -7,6 +7,7 @@ import io.cartwheel.server.settings.FileSettings;
 import io.cartwheel.server.setup.History;
 import io.cartwheel.server.setup.PlannedNode.Role;
 import io.cartwheel.server.setup.SetupDirectory;
+import io.cartwheel.server.support.TextFile;
 import io.cartwheel.server.support.UserError;
 import io.cartwheel.server.tls.CaBundle;
 import java.io.IOException;
@@ -73,7 +74,7 @@ public final class Folder {
   }
 
   String read(String name) throws IOException {
-    return ConfigDirectory.bytesOf(path.resolve(name));
+    return TextFile.read(path.resolve(name));
   }
 
   Optional<String> identity() throws IOException {

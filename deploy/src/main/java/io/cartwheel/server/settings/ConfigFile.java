@@ -1,12 +1,11 @@
 package io.cartwheel.server.settings;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.parser.ConfigDocumentFactory;
-import io.cartwheel.server.support.UserError;
+import io.cartwheel.server.support.TextFile;
 import io.cartwheel.storage.DataDirectory;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -50,8 +49,7 @@ public final class ConfigFile {
       throw new IOException("only a file in HOCON can be rewritten");
     }
     Path real = file.toRealPath();
-    // One character per byte, so that comments in any encoding keep their bytes.
-    String before = Files.readString(real, ISO_8859_1);
+    String before = TextFile.read(real);
     int mark = before.indexOf(MARK);
     StringBuilder text = new StringBuilder(mark < 0 ? before : before.substring(0, mark));
     if (text.length() > 0 && text.charAt(text.length() - 1) != '\n') {
@@ -66,7 +64,7 @@ public final class ConfigFile {
         .lines()
         .filter(line -> !lines.containsKey(line.split(" = ", 2)[0]))
         .forEach(line -> text.append(line).append('\n'));
-    lines.values().forEach(line -> text.append(new String(line.getBytes(UTF_8), ISO_8859_1)));
+    lines.values().forEach(text::append);
     replaceIfValid(real, text.toString(), sync);
   }
 
@@ -78,7 +76,7 @@ public final class ConfigFile {
    */
   public static void add(Path file, String name, String word) throws IOException {
     Path real = file.toRealPath();
-    String before = Files.readString(real, ISO_8859_1);
+    String before = TextFile.read(real);
     String saved = savedPart(before);
     String own = before.substring(0, before.length() - saved.length());
     String line = FileSettings.ROOT + "." + name + " = " + word + "\n";
@@ -88,13 +86,12 @@ public final class ConfigFile {
 
   private static void replaceIfValid(Path file, String text, DirectorySync sync)
       throws IOException {
-    byte[] bytes = text.getBytes(ISO_8859_1);
     try {
-      ConfigDocumentFactory.parseString(HoconText.decode(file.toString(), bytes));
-    } catch (ConfigException | UserError e) {
+      ConfigDocumentFactory.parseString(HoconText.normalized(text));
+    } catch (ConfigException e) {
       throw new IOException("it is no valid HOCON, or is in braces that nothing can follow", e);
     }
-    replace(file, bytes, sync);
+    replace(file, text.getBytes(UTF_8), sync);
   }
 
   /** The part of a file's text that {@link #rewrite} has put there; empty if there is none. */

@@ -69,10 +69,6 @@ public final class FileSettings {
       return;
     }
     String text = isText(path) ? text(path, value) : canonical(path, value);
-    if ((path + text).contains(HoconText.MALFORMED)) {
-      throw refused(
-          path, "has bytes that are not UTF-8, perhaps Windows-1252; save the file as UTF-8");
-    }
     if (value.origin().description().contains("env variables")) {
       UserError.requireDecoded("the environment variable that is used in " + file, text);
     }
@@ -129,7 +125,7 @@ public final class FileSettings {
   }
 
   private UserError refused(List<String> path, String cause) {
-    String name = Setting.firstWord(ConfigUtil.joinPath(path)).replace(HoconText.MALFORMED, "?");
+    String name = Setting.firstWord(ConfigUtil.joinPath(path));
     return UserError.usage("settings file '" + file + "': " + ROOT + "." + name + " " + cause);
   }
 }

@@ -6,30 +6,31 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigIncludeContext;
 import com.typesafe.config.ConfigIncluder;
 import com.typesafe.config.ConfigIncluderFile;
+import com.typesafe.config.ConfigIncluderURL;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigResolveOptions;
 import com.typesafe.config.ConfigResolver;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
+import io.cartwheel.server.support.TextFile;
 import io.cartwheel.server.support.UserError;
 import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Parses a HOCON file and the files that it includes, each decoded by {@link HoconText}. */
+/**
+ * Parses a HOCON file and the files that it includes. The library's own reader would alter bytes
+ * that are not UTF-8, and read a file with CR line ends as one comment.
+ */
 final class HoconReader {
-  /** Far more than any settings; keeps a data file given by mistake off the heap. */
-  private static final int MAX_BYTES = 16 << 20;
-
   /** Deeper includes are taken for a cycle. */
   private static final int MAX_DEPTH = 50;
 
@@ -68,13 +69,13 @@ final class HoconReader {
     if (depth > MAX_DEPTH) {
       throw UserError.usage("settings file '" + name + "' includes itself");
     }
-    String text = HoconText.decode(name, bytes(file));
+    String text = HoconText.normalized(textOf(file));
     sources.add(text);
     ConfigParseOptions options =
         ConfigParseOptions.defaults()
             .setSyntaxFromFilename(name)
             .setOriginDescription(name)
-            .setIncluder(new Includer(file, depth + 1, null));
+            .setIncluder(new Includer(file, depth + 1));
     try {
       Config config = ConfigFactory.parseString(text, options);
       // A directive whose argument has a colon or an equals sign parses, as a key with a space.
@@ -88,14 +89,11 @@ final class HoconReader {
     }
   }
 
-  private static byte[] bytes(Path file) {
-    try (InputStream in = Files.newInputStream(file)) {
-      byte[] bytes = in.readNBytes(MAX_BYTES + 1);
-      if (bytes.length > MAX_BYTES) {
-        throw UserError.usage(
-            "settings file '" + file + "' is too long; allowed: " + MAX_BYTES + " bytes");
-      }
-      return bytes;
+  private static String textOf(Path file) {
+    try {
+      return TextFile.read(file);
+    } catch (TextFile.NotTextException e) {
+      throw UserError.usage("settings file '" + file + "' " + e.getReason());
     } catch (IOException e) {
       throw UserError.usage(
           "settings file '" + file + "' cannot be read; give a readable file with --config");
@@ -117,38 +115,44 @@ final class HoconReader {
     }
   }
 
-  /** Reads included files; leaves URLs, class path resources and missing files to the library. */
-  private final class Includer implements ConfigIncluder, ConfigIncluderFile {
+  private final class Includer implements ConfigIncluder, ConfigIncluderFile, ConfigIncluderURL {
     private final Path including;
     private final int depth;
-    private final @Nullable ConfigIncluder library;
 
-    Includer(Path including, int depth, @Nullable ConfigIncluder library) {
+    Includer(Path including, int depth) {
       this.including = including;
       this.depth = depth;
-      this.library = library;
     }
 
     @Override
-    public ConfigIncluder withFallback(ConfigIncluder fallback) {
-      return new Includer(including, depth, fallback);
+    public ConfigIncluder withFallback(ConfigIncluder library) {
+      return this;
     }
 
     @Override
-    @SuppressWarnings("NullAway") // The parser calls withFallback first.
     public ConfigObject include(ConfigIncludeContext context, String name) {
-      return include(including.resolveSibling(name), () -> library.include(context, name));
+      if (name.matches("(?i)(file|https?|ftp|jar):.*")) {
+        throw urlRefused();
+      }
+      return include(context, including.resolveSibling(name));
     }
 
     @Override
-    @SuppressWarnings("NullAway")
     public ConfigObject includeFile(ConfigIncludeContext context, File file) {
-      return include(
-          file.toPath(), () -> ((ConfigIncluderFile) library).includeFile(context, file));
+      return include(context, file.toPath());
+    }
+
+    @Override
+    public ConfigObject includeURL(ConfigIncludeContext context, URL url) {
+      throw urlRefused();
+    }
+
+    private UserError urlRefused() {
+      return UserError.usage("settings file '" + including + "' includes a URL; allowed: a path");
     }
 
     /** As HOCON specifies, a name without an extension stands for a file of each syntax. */
-    private ConfigObject include(Path path, Supplier<ConfigObject> otherwise) {
+    private ConfigObject include(ConfigIncludeContext context, Path path) {
       Stream<Path> files =
           EXTENSIONS.stream().anyMatch(path.toString()::endsWith)
               ? Stream.of(path)
@@ -158,13 +162,22 @@ final class HoconReader {
               .filter(Files::exists)
               .map(file -> parse(file, depth).root())
               .reduce(ConfigObject::withFallback)
-              .orElseGet(otherwise);
+              .orElseGet(() -> missing(context, path));
       if (included.isEmpty()) {
         warnings.accept(
             "settings file '%s' includes '%s', which is missing or sets nothing"
                 .formatted(including, path.getFileName()));
       }
       return included;
+    }
+
+    private ConfigObject missing(ConfigIncludeContext context, Path path) {
+      if (!context.parseOptions().getAllowMissing()) {
+        throw UserError.usage(
+            "settings file '%s': an included file cannot be read: '%s' is missing"
+                .formatted(including, path.getFileName()));
+      }
+      return ConfigFactory.empty().root();
     }
   }
 }

@@ -3,23 +3,16 @@ package io.cartwheel.server.settings;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigOrigin;
 import io.cartwheel.server.support.UserError;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.CodingErrorAction;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Decodes the bytes of a settings file, and explains why a text is not HOCON. Pure functions. */
+/**
+ * Prepares the text of a settings file for the parser, and explains why a text is not HOCON. Pure
+ * functions.
+ */
 final class HoconText {
-  /**
-   * Replaces bytes that are not UTF-8; they are harmless in comments. It is a noncharacter, because
-   * a file may contain U+FFFD on purpose.
-   */
-  static final String MALFORMED = "\uFFFF";
-
   private static final String BYTE_ORDER_MARK = "\uFEFF";
   private static final Pattern BARE_CR = Pattern.compile("\r(?!\n)");
 
@@ -45,30 +38,10 @@ final class HoconText {
   private HoconText() {}
 
   /**
-   * The text of a file in UTF-8, with or without a byte order mark. Bare CR line ends become LF:
-   * HOCON does not know them, and would let the first comment run to the end of the file.
-   *
-   * @throws UserError if the file is in UTF-16 or UTF-32, or is no text
+   * Drops a byte order mark. Bare CR line ends become LF: HOCON does not know them, and would let
+   * the first comment run to the end of the file.
    */
-  static String decode(String file, byte[] bytes) {
-    String text;
-    try {
-      text =
-          StandardCharsets.UTF_8
-              .newDecoder()
-              .onMalformedInput(CodingErrorAction.REPLACE)
-              .replaceWith(MALFORMED)
-              .decode(ByteBuffer.wrap(bytes))
-              .toString();
-    } catch (CharacterCodingException e) {
-      throw new AssertionError("malformed input is replaced", e);
-    }
-    if (text.indexOf('\0') >= 0) {
-      throw UserError.usage(
-          "settings file '"
-              + file
-              + "' has NUL bytes: it is in UTF-16 or UTF-32, or is no text; save it as UTF-8");
-    }
+  static String normalized(String text) {
     return BARE_CR
         .matcher(text.substring(text.startsWith(BYTE_ORDER_MARK) ? 1 : 0))
         .replaceAll("\n");

@@ -2,11 +2,11 @@ package io.cartwheel.server.setup;
 
 import static io.cartwheel.server.setup.SettingsText.CA_FILE;
 import static io.cartwheel.server.setup.SettingsText.IDENTITY_FILE;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.cartwheel.server.settings.FileSettings;
 import io.cartwheel.server.setup.AuthorityFiles.Signer;
 import io.cartwheel.server.setup.History.Topic;
+import io.cartwheel.server.support.TextFile;
 import io.cartwheel.server.support.UserError;
 import io.cartwheel.server.tls.CaBundle;
 import io.cartwheel.server.tls.CertificateAuthority.Issued;
@@ -74,7 +74,7 @@ record DerivedFiles(
     }
     ManagedSettings present = ManagedSettings.of(FileSettings.read(file, warning -> {}));
     ManagedSettings next = present.updatedTo(ManagedSettings.of(plan, node.role()), history());
-    files.replace(file, next.replace(present, textOf(file)).getBytes(ISO_8859_1));
+    files.replace(file, next.replace(present, textOf(file)));
   }
 
   /** CAs that an operator has added to one folder, as for a linked site, stay there. */
@@ -106,6 +106,6 @@ record DerivedFiles(
   }
 
   private static String textOf(Path file) throws IOException {
-    return Files.isRegularFile(file) ? Files.readString(file, ISO_8859_1) : "";
+    return Files.isRegularFile(file) ? TextFile.read(file) : "";
   }
 }

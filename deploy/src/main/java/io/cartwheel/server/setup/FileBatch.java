@@ -41,12 +41,9 @@ final class FileBatch {
     creations.put(file, text);
   }
 
-  void replace(Path file, String text) throws IOException {
-    replace(file, text.getBytes(UTF_8));
-  }
-
   /** Leaves a file alone that has these contents. */
-  void replace(Path file, byte[] bytes) throws IOException {
+  void replace(Path file, String text) throws IOException {
+    byte[] bytes = text.getBytes(UTF_8);
     if (!Files.isRegularFile(file) || !Arrays.equals(Files.readAllBytes(file), bytes)) {
       replacements.put(file, bytes);
     }

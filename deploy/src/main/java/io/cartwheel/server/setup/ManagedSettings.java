@@ -2,8 +2,6 @@ package io.cartwheel.server.setup;
 
 import static io.cartwheel.server.settings.SecuritySettings.OLD_SECRET;
 import static io.cartwheel.server.settings.SecuritySettings.SECRET;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigUtil;
@@ -20,8 +18,7 @@ import java.util.stream.Stream;
 
 /**
  * The four settings that routines change in a node's file. All else in the file is the operator's,
- * and stays as it is. Texts have one character per byte, so that comments keep their bytes in any
- * encoding.
+ * and stays as it is.
  *
  * @param seeds joined by commas
  */
@@ -30,7 +27,6 @@ public record ManagedSettings(String secret, String oldSecret, String password, 
   private static final String SEEDS = "cluster.seeds";
   private static final List<String> NAMES = List.of(SECRET, OLD_SECRET, PASSWORD, SEEDS);
   private static final String ROOT = "cartwheel.";
-  private static final String BYTE_ORDER_MARK = bytesOf("\uFEFF");
 
   /** From a file's settings by name. */
   public static ManagedSettings of(Map<String, String> settings) {
@@ -99,7 +95,7 @@ public record ManagedSettings(String secret, String oldSecret, String password, 
   }
 
   private static String quoted(String value) {
-    return value.isEmpty() ? "" : bytesOf(ConfigUtil.quoteString(value));
+    return value.isEmpty() ? "" : ConfigUtil.quoteString(value);
   }
 
   private static String edit(String text, Map<String, String> changes) {
@@ -120,18 +116,12 @@ public record ManagedSettings(String secret, String oldSecret, String password, 
   }
 
   private static String edited(String text, UnaryOperator<ConfigDocument> edit) {
-    int start = text.startsWith(BYTE_ORDER_MARK) ? BYTE_ORDER_MARK.length() : 0;
     try {
-      return text.substring(0, start)
-          + edit.apply(ConfigDocumentFactory.parseString(text.substring(start))).render();
+      return edit.apply(ConfigDocumentFactory.parseString(text)).render();
     } catch (ConfigException e) {
       // The parser's own message may quote a secret.
       throw UserError.usage("a settings file cannot be edited; allowed: HOCON in UTF-8");
     }
-  }
-
-  static String bytesOf(String text) {
-    return new String(text.getBytes(UTF_8), ISO_8859_1);
   }
 
   @Override

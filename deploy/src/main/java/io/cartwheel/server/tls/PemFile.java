@@ -1,10 +1,8 @@
 package io.cartwheel.server.tls;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
+import io.cartwheel.server.support.TextFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.StringReader;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -52,7 +50,7 @@ public record PemFile(String label, String text) {
 
   /** Drops byte order marks, which hide a BEGIN line. Each of several joined files can have one. */
   public PemFile {
-    text = text.replace("\u00ef\u00bb\u00bf", "").replace("\ufeff", "");
+    text = text.replace("\ufeff", "");
   }
 
   /**
@@ -64,14 +62,10 @@ public record PemFile(String label, String text) {
     try {
       problem = "is not a regular file";
       if (Files.readAttributes(Path.of(path), BasicFileAttributes.class).isRegularFile()) {
-        try (InputStream in = Files.newInputStream(Path.of(path))) {
-          byte[] bytes = in.readNBytes(MAX_BYTES);
-          if (bytes.length < MAX_BYTES) {
-            return new PemFile(label, new String(bytes, ISO_8859_1));
-          }
-          problem = "is too large for a PEM file";
-        }
+        return new PemFile(label, TextFile.read(Path.of(path), MAX_BYTES));
       }
+    } catch (TextFile.NotTextException e) {
+      problem = e.getReason() + ". It must be PEM, not DER or PKCS 12";
     } catch (NoSuchFileException | InvalidPathException e) {
       problem = "does not exist";
     } catch (AccessDeniedException e) {

@@ -73,13 +73,23 @@ class FileSettingsTest {
     assertTrue(error.contains("UTF-16"), error);
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "requirepass = \"hunter\u00e9\"",
+        "keyspaces.\"\u00e9:\".n = 3",
+        "timeout = 5 # caf\u00e9"
+      })
+  void bytesThatAreNotUtf8_areRefusedWithTheirLine(String line) {
+    String error = refusal("# one\r\n# two\rcartwheel." + line + "\n# four\n", ISO_8859_1);
+    assertTrue(error.contains("not UTF-8 in line 3") && !error.contains("hunter"), error);
+  }
+
   @Test
-  void bytesThatAreNotUtf8_areRefusedExceptInComments() throws IOException {
-    assertEquals(Map.of("timeout", "5"), read("cartwheel.timeout = 5 # caf\u00e9", ISO_8859_1));
-    for (String line : List.of("requirepass = \"hunter\u00e9\"", "keyspaces.\"\u00e9:\".n = 3")) {
-      String error = refusal("cartwheel." + line, ISO_8859_1);
-      assertTrue(error.contains("not UTF-8") && !error.contains("hunter"), error);
-    }
+  void includedFileThatIsNotUtf8_isNamed() throws IOException {
+    Files.writeString(directory.resolve("secret.conf"), "requirepass = \u00e9", ISO_8859_1);
+    String error = refusal("cartwheel { include \"secret.conf\" }", UTF_8);
+    assertTrue(error.contains("secret.conf' has bytes that are not UTF-8"), error);
   }
 
   @ParameterizedTest
@@ -106,6 +116,8 @@ class FileSettingsTest {
         "cartwheel.cluster.seeds = [\"redis://:hunter2@db:1\"]|cluster.seeds is",
         "cartwheel.resp.announce = \"me:hunter2@db:1\"|resp.announce is '***@db:1'",
         "include required(\"absent.conf\")|an included file cannot be read",
+        "include \"file:/hunter2.conf\"|includes a URL",
+        "include url(\"file:/hunter2.conf\")|includes a URL",
         "include \"node.conf\"|includes itself",
       })
   void mistake_isNamedWithoutThePassword(String lines, String cause) {
@@ -136,7 +148,8 @@ class FileSettingsTest {
 
   @Test
   void propertiesFile_isReadByItsOwnSyntax() throws IOException {
-    Path file = Files.writeString(directory.resolve("a.properties"), "cartwheel.requirepass=a#b!");
+    Path file =
+        Files.writeString(directory.resolve("a.properties"), "\uFEFFcartwheel.requirepass=a#b!");
     assertEquals(Map.of("requirepass", "a#b!"), FileSettings.read(file, warnings::add));
   }
 
