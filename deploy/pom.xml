@@ -34,8 +34,6 @@
       </exclusions>
     </dependency>
     <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId></dependency>
-    <!-- Calls _exit and examines inherited sockets, which Java's own classes cannot. -->
-    <dependency><groupId>net.java.dev.jna</groupId><artifactId>jna</artifactId></dependency>
     <!-- Reads private keys in all forms of PEM. -->
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
     <!-- Makes the throw-away CA of cartwheel local. -->

@@ -1,7 +1,8 @@
 package io.cartwheel.server;
 
-import com.sun.jna.Native;
-import com.sun.jna.NativeLibrary;
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+
 import io.cartwheel.cluster.transport.loop.Io;
 import io.cartwheel.server.settings.BindAddress;
 import io.cartwheel.server.settings.Settings;
@@ -10,11 +11,12 @@ import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.EpollServerDomainSocketChannel;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
-import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
@@ -64,33 +66,32 @@ record InheritedSocket(int descriptor, SocketAddress address) {
   }
 
   private static SocketAddress addressOf(int descriptor) {
-    int[] listens = {0};
-    byte[] raw = new byte[SOCKADDR_BYTES];
-    if (call(
-                "getsockopt",
-                descriptor,
-                SOL_SOCKET,
-                SO_ACCEPTCONN,
-                listens,
-                new int[] {Integer.BYTES})
-            != 0
-        || listens[0] == 0
-        || call("getsockname", descriptor, raw, new int[] {raw.length}) != 0) {
-      throw unusable(descriptor);
-    }
-    int port = ByteBuffer.wrap(raw).getChar(2);
-    try {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment listens = arena.allocate(JAVA_INT);
+      MemorySegment name = arena.allocate(SOCKADDR_BYTES);
+      Libc.call(
+          "getsockopt",
+          descriptor,
+          SOL_SOCKET,
+          SO_ACCEPTCONN,
+          listens,
+          arena.allocateFrom(JAVA_INT, Integer.BYTES));
+      Libc.call("getsockname", descriptor, name, arena.allocateFrom(JAVA_INT, SOCKADDR_BYTES));
+      if (listens.get(JAVA_INT, 0) == 0) {
+        throw unusable(descriptor);
+      }
+      byte[] raw = name.toArray(JAVA_BYTE);
+      int port = ByteBuffer.wrap(raw).getChar(2);
       return switch (ByteBuffer.wrap(raw).order(ByteOrder.nativeOrder()).getShort()) {
-        case AF_UNIX ->
-            UnixDomainSocketAddress.of(Native.toString(Arrays.copyOfRange(raw, 2, raw.length)));
+        case AF_UNIX -> UnixDomainSocketAddress.of(name.getString(2));
         case AF_INET ->
             new InetSocketAddress(InetAddress.getByAddress(Arrays.copyOfRange(raw, 4, 8)), port);
         case AF_INET6 ->
             new InetSocketAddress(InetAddress.getByAddress(Arrays.copyOfRange(raw, 8, 24)), port);
         default -> throw unusable(descriptor);
       };
-    } catch (UnknownHostException e) {
-      throw new IllegalStateException("4 and 16 bytes are IP addresses", e);
+    } catch (IOException _) {
+      throw unusable(descriptor);
     }
   }
 
@@ -113,17 +114,16 @@ record InheritedSocket(int descriptor, SocketAddress address) {
    * open.
    */
   ServerChannel newChannel() throws IOException {
-    int copy = call("fcntl", descriptor, F_DUPFD_CLOEXEC, 0);
-    if (copy < 0 || call("fcntl", copy, F_SETFL, O_NONBLOCK) != 0) {
+    int copy;
+    try {
+      copy = Libc.callVariadic("fcntl", 2, descriptor, F_DUPFD_CLOEXEC, 0);
+      Libc.callVariadic("fcntl", 2, copy, F_SETFL, O_NONBLOCK);
+    } catch (IOException e) {
       throw new IOException(
-          "cannot use the inherited socket " + address + ": errno " + Native.getLastError());
+          "cannot use the inherited socket " + address + ": " + e.getMessage(), e);
     }
     return address instanceof InetSocketAddress
         ? new EpollServerSocketChannel(copy)
         : new EpollServerDomainSocketChannel(copy);
-  }
-
-  private static int call(String function, Object... arguments) {
-    return NativeLibrary.getProcess().getFunction(function).invokeInt(arguments);
   }
 }

@@ -46,12 +46,13 @@ public final class Main {
     SettingSources sources = new SettingSources();
     settings.forEach((name, value) -> sources.addOverride(name + "=" + value));
     Settings checked = sources.toSettings();
-    prepareExit(checked);
+    prepareNativeCode(checked);
     return Server.start(checked, "")::close;
   }
 
-  private static void prepareExit(Settings settings) {
-    ProcessExit.prepare(Path.of(settings.text("node.data-dir")).toAbsolutePath().normalize());
+  private static void prepareNativeCode(Settings settings) {
+    UnpackDirectory.choose(Path.of(settings.text("node.data-dir")).toAbsolutePath().normalize());
+    ProcessExit.prepare();
   }
 
   private static SettingSources readSources(String file, List<String> overrides) {
@@ -94,7 +95,7 @@ public final class Main {
             () -> (isRereadable ? readSources(file, overrides) : sources).texts(),
             watch);
     Settings settings = sources.toSettings();
-    prepareExit(settings);
+    prepareNativeCode(settings);
     Runtime.getRuntime().addShutdownHook(new Thread(supervisor::onShutdown, "stop"));
     try {
       supervisor.start(settings);
@@ -114,7 +115,7 @@ public final class Main {
       String file, List<String> overrides, Salvage.Mode mode, boolean isDryRun) {
     Settings settings = readSources(file, overrides).toSettings();
     NodeSalvage salvage = new NodeSalvage(settings);
-    prepareExit(settings);
+    prepareNativeCode(settings);
     Thread onSignal = new Thread(() -> ProcessExit.halt(ProcessExit.TERMINATED), "stop");
     Runtime.getRuntime().addShutdownHook(onSignal);
     try {

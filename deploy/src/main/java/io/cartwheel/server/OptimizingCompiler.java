@@ -4,8 +4,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,28 +25,23 @@ final class OptimizingCompiler {
   private static final String NAME = "C2 CompilerThre";
 
   /** Of Unix: a tenth of the share that threads with 0 have, which all others are. */
-  private static final String NICENESS = "10";
+  private static final int NICENESS = 10;
+
+  /** For setpriority(2). On Linux it names a single thread. */
+  private static final int PRIO_PROCESS = 0;
 
   private OptimizingCompiler() {}
 
   /** Lowers its priority on Linux; elsewhere, and where that fails, it stays as it is. */
   static void yieldToRequests() {
     try (Stream<Path> threads = Files.isDirectory(THREADS) ? Files.list(THREADS) : Stream.empty()) {
-      List<String> command = new ArrayList<>(List.of("renice", "-n", NICENESS, "-p"));
-      int words = command.size();
       for (Path thread : threads.toList()) {
         if (isCompiler(thread)) {
-          command.add(thread.getFileName().toString());
+          int id = Integer.parseInt(thread.getFileName().toString());
+          Libc.call("setpriority", PRIO_PROCESS, id, NICENESS);
         }
       }
-      if (command.size() > words) {
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-            .start();
-      }
     } catch (IOException | UncheckedIOException e) {
-      // There is no such program.
       log.debug("the compiler keeps its priority: {}", e.toString());
     }
   }

@@ -5,27 +5,25 @@ import io.cartwheel.storage.StorageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Chooses where JNA and Netty unpack their native libraries. They load them in static initializers,
- * which cannot be retried, so the directory is tested first.
+ * Chooses where Netty unpacks its native libraries. It loads them in static initializers, which
+ * cannot be retried, so the directory is tested first.
  */
 final class UnpackDirectory {
   /** More than the libraries take on any platform. */
   private static final long NEEDED_BYTES = 1 << 20;
 
-  /** By default JNA uses the user's home, which can be the data directory, and Netty uses /tmp. */
-  private static final List<String> PROPERTIES = List.of("jna.tmpdir", "io.netty.native.workdir");
+  private static final String PROPERTY = "io.netty.native.workdir";
 
   private UnpackDirectory() {}
 
   /** Uses the service's cache or the temporary directory if one is usable, else the data's. */
   static void choose(Path dataDirectory) {
-    if (PROPERTIES.stream().anyMatch(name -> System.getProperty(name) == null)) {
+    if (System.getProperty(PROPERTY) == null) {
       use(outsideData().orElseGet(() -> within(dataDirectory)));
     }
   }
@@ -36,14 +34,11 @@ final class UnpackDirectory {
   }
 
   private static void use(Path directory) {
-    PROPERTIES.forEach(name -> System.getProperties().putIfAbsent(name, directory.toString()));
+    System.getProperties().putIfAbsent(PROPERTY, directory.toString());
   }
 
   private static Optional<Path> outsideData() {
-    return Stream.of(
-            System.getProperty("jna.tmpdir"),
-            System.getenv("CACHE_DIRECTORY"),
-            System.getProperty("java.io.tmpdir"))
+    return Stream.of(System.getenv("CACHE_DIRECTORY"), System.getProperty("java.io.tmpdir"))
         .filter(Objects::nonNull)
         .map(Path::of)
         .filter(UnpackDirectory::isUsable)

@@ -1,5 +1,6 @@
 package io.cartwheel.server;
 
+import static java.lang.foreign.MemorySegment.NULL;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,7 +10,6 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.spi.FilterReply;
-import com.sun.jna.NativeLibrary;
 import io.cartwheel.storage.DataDirectory;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -52,8 +52,8 @@ class ProcessExitTest {
   void failure_endsTheProcess_alsoWithoutATemporaryDirectory() throws Exception {
     String log = runToFailure(Scenario.NO_TEMPORARY_DIRECTORY);
 
-    assertTrue(log.contains("stopping at once") && !log.contains("may hang"), log);
-    // What JNA has left in the new data directory does not make it look foreign.
+    assertTrue(log.contains("stopping at once"), log);
+    // The folder for native libraries does not make the new data directory look foreign.
     DataDirectory.open(directory.resolve("data"), "any", 1).close();
   }
 
@@ -84,11 +84,12 @@ class ProcessExitTest {
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx384m",
+                "--enable-native-access=ALL-UNNAMED",
                 "-XX:+ExitOnOutOfMemoryError",
                 "-XX:TieredStopAtLevel=1",
                 scenario == Scenario.NO_TEMPORARY_DIRECTORY
                     ? "-Djava.io.tmpdir=" + log.resolve("below-a-file")
-                    : "-Djna.tmpdir=" + directory,
+                    : "-Djava.io.tmpdir=" + directory,
                 "-cp",
                 System.getProperty("java.class.path"),
                 Victim.class.getName(),
@@ -113,11 +114,10 @@ class ProcessExitTest {
     public static void main(String[] args) throws Exception {
       Scenario scenario = Scenario.valueOf(args[0]);
       if (scenario != Scenario.STUCK_LOOP) {
-        ProcessExit.prepare(Path.of(args[1]));
+        UnpackDirectory.choose(Path.of(args[1]));
+        ProcessExit.prepare();
       }
-      NativeLibrary libc = NativeLibrary.getProcess();
-      libc.getFunction("__cxa_atexit")
-          .invokeInt(new Object[] {libc.getFunction("pause"), null, null});
+      Libc.call("__cxa_atexit", Libc.find("pause").orElseThrow(), NULL, NULL);
       if (scenario == Scenario.STUCK_LOOP) {
         stopWithStuckLoop(args[1]);
       } else if (scenario == Scenario.FULL_HEAP) {
