@@ -1,13 +1,15 @@
 package io.cartwheel.conformance.bench;
 
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
+import picocli.CommandLine;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.TypeConversionException;
 
-/** The options of a command line, as words and as what they mean. Immutable. */
+/** What the benchmark's command lines share. Each of their {@code int} options counts from 1. */
 final class Arguments {
   private static final int MILLIS_PER_SECOND = 1_000;
+  private static final int HELP_COLUMNS = 110;
 
   /** What is wrong with a command line, in one line. */
   static final class WrongUsageException extends RuntimeException {
@@ -18,89 +20,58 @@ final class Arguments {
     }
   }
 
-  private final Map<String, String> given;
-
-  private Arguments(Map<String, String> given) {
-    this.given = given;
-  }
-
-  /**
-   * @param flags options without a value
-   * @param valued options with one
-   */
-  static Arguments parse(List<String> words, List<String> flags, List<String> valued) {
-    Map<String, String> given = new TreeMap<>();
-    for (int i = 0; i < words.size(); i++) {
-      String option = words.get(i).equals("-h") ? "--help" : words.get(i);
-      if (flags.contains(option)) {
-        given.put(option, "");
-      } else if (!valued.contains(option)) {
-        List<String> allowed = new ArrayList<>(valued);
-        allowed.addAll(flags);
-        throw new WrongUsageException(
-            "unknown option '" + option + "'; allowed: " + String.join(", ", allowed));
-      } else if (i + 1 == words.size()) {
-        throw new WrongUsageException("option " + option + " has no value; see --help");
-      } else {
-        i++;
-        given.put(option, words.get(i));
+  /** Reads seconds, which may have a fraction, as milliseconds. */
+  static final class Seconds implements ITypeConverter<Long> {
+    @Override
+    public Long convert(String value) {
+      if (!value.matches("\\d{1,6}(\\.\\d{1,3})?") || Double.parseDouble(value) == 0) {
+        throw new TypeConversionException("'" + value + "'; allowed: seconds above 0, as 2 or 0.5");
       }
+      return Math.round(Double.parseDouble(value) * MILLIS_PER_SECOND);
     }
-    return new Arguments(given);
   }
 
-  boolean has(String option) {
-    return given.containsKey(option);
-  }
+  private Arguments() {}
 
-  String text(String option, String otherwise) {
-    return given.getOrDefault(option, otherwise);
-  }
-
-  int number(String option, int otherwise) {
-    return has(option) ? number(option, given.get(option)) : otherwise;
-  }
-
-  List<Integer> numbers(String option, List<Integer> otherwise) {
-    if (!has(option)) {
-      return otherwise;
+  /** Fills the annotated fields of {@code options}. */
+  static <T> T parse(T options, List<String> words) {
+    try {
+      commandLine(options).parseArgs(words.toArray(String[]::new));
+      return options;
+    } catch (ParameterException e) {
+      throw new WrongUsageException(e.getMessage() + "; see --help");
     }
-    List<Integer> numbers = new ArrayList<>();
-    for (String word : given.get(option).split(",", -1)) {
-      numbers.add(number(option, word));
-    }
-    return List.copyOf(numbers);
   }
 
-  /** Words of a list, in the order in which they are given. */
-  List<String> choices(String option, List<String> allowed, List<String> otherwise) {
-    List<String> words = has(option) ? List.of(given.get(option).split(",", -1)) : otherwise;
-    if (!allowed.containsAll(words)) {
-      throw wrong(option, given.get(option), String.join(",", allowed));
-    }
-    return words;
+  static String help(Object options) {
+    return commandLine(options).getUsageMessage(CommandLine.Help.Ansi.OFF);
   }
 
-  /** Seconds, which may have a fraction, in milliseconds. */
-  long millis(String option, long otherwise) {
-    if (!has(option)) {
-      return otherwise;
+  /** The words of a list option, which is null if it is not given. */
+  static List<String> choices(
+      String option, List<String> given, List<String> allowed, List<String> otherwise) {
+    if (given != null && !allowed.containsAll(given)) {
+      throw new WrongUsageException(
+          "option %s is '%s'; allowed: %s"
+              .formatted(option, String.join(",", given), String.join(",", allowed)));
     }
-    String value = given.get(option);
-    if (!value.matches("\\d{1,6}(\\.\\d{1,3})?") || Double.parseDouble(value) == 0) {
-      throw wrong(option, value, "seconds above 0, as 2 or 0.5");
-    }
-    return Math.round(Double.parseDouble(value) * MILLIS_PER_SECOND);
+    return given == null ? otherwise : List.copyOf(given);
   }
 
-  private static int number(String option, String value) {
+  private static CommandLine commandLine(Object options) {
+    return new CommandLine(options)
+        // deploy/bin/bench looks for "--only PART" to install what a part needs.
+        .setSeparator(" ")
+        .setOverwrittenOptionsAllowed(true)
+        .setUsageHelpWidth(HELP_COLUMNS)
+        .registerConverter(int.class, Arguments::positive)
+        .registerConverter(Integer.class, Arguments::positive);
+  }
+
+  private static int positive(String value) {
     if (!value.matches("[1-9]\\d{0,8}")) {
-      throw wrong(option, value, "a number from 1");
+      throw new TypeConversionException("'" + value + "'; allowed: a number from 1");
     }
     return Integer.parseInt(value);
-  }
-
-  private static WrongUsageException wrong(String option, String value, String allowed) {
-    return new WrongUsageException("option " + option + " is '" + value + "'; allowed: " + allowed);
   }
 }

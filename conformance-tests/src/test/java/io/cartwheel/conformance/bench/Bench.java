@@ -65,7 +65,7 @@ public final class Bench {
 
   private static int run(BenchOptions options, Path home) throws IOException {
     if (options.help()) {
-      System.out.print(BenchOptions.USAGE);
+      System.out.print(Arguments.help(new BenchCommandLine()));
       return 0;
     }
     Path out = options.out() == null ? freshFolder(home) : Path.of(options.out());

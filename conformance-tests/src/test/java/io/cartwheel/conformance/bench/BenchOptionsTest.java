@@ -20,7 +20,6 @@ class BenchOptionsTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "--frob",
         "--against main --only tls",
         "--delay 1 --only peers",
         "--delay 0.5",
@@ -37,15 +36,19 @@ class BenchOptionsTest {
   }
 
   @Test
-  void optionWithoutItsValue_isTold() {
+  void unknownOption_orOneWithoutItsValue_isTold() {
+    for (String unknown : List.of("--frob", "--only=tls")) {
+      String message = assertThrows(WrongUsageException.class, () -> parse(unknown)).getMessage();
+      assertTrue(message.contains(unknown), message);
+    }
     assertThrows(WrongUsageException.class, () -> parse("--quick --rounds"));
   }
 
   @Test
   void everyOptionOfTheHelp_isTaken() {
     List<String> options =
-        Pattern.compile("(?m)^  (--[a-z-]+)( [A-Z])?")
-            .matcher(BenchOptions.USAGE)
+        Pattern.compile("(?m)^ {6}(--[a-z-]+)( [A-Z])?")
+            .matcher(Arguments.help(new BenchCommandLine()))
             .results()
             .map(option -> option.group(1) + (option.group(2) == null ? "" : " 1"))
             .toList();
@@ -55,9 +58,19 @@ class BenchOptionsTest {
       try {
         parse(option);
       } catch (WrongUsageException e) {
-        assertTrue(e.getMessage().startsWith("option " + option.split(" ", -1)[0]), e.getMessage());
+        assertTrue(
+            e.getMessage().matches("option " + option.split(" ", -1)[0] + " is .*"),
+            e.getMessage());
       }
     }
+  }
+
+  @Test
+  void listOfALoad_replacesItsDefault() {
+    LoadOptions options = LoadOptions.parse(List.of("--pipeline", "4,8", "--running", "7001"));
+    assertEquals(List.of(4, 8), options.pipelines());
+    assertEquals(List.of(50), options.connections());
+    assertFalse(options.redis());
   }
 
   @Test

@@ -74,7 +74,7 @@ final class LoadCommand {
    */
   static int run(LoadOptions options, Path home) throws IOException {
     if (options.help()) {
-      System.out.print(LoadOptions.USAGE);
+      System.out.print(Arguments.help(new LoadOptions.CommandLine()));
       return 0;
     }
     try (Sandbox sandbox =
