@@ -5,13 +5,13 @@ import io.cartwheel.resp.command.Migrations;
 import io.cartwheel.resp.command.NodeProcess;
 import io.cartwheel.resp.command.PeerProbe;
 import io.cartwheel.storage.DataDirectory;
+import io.cartwheel.storage.DurableFiles;
 import io.cartwheel.storage.StorageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -228,7 +228,7 @@ final class ServerProcess implements NodeProcess, Checkpoints.Maker {
       DataDirectory.syncDirectory(directory);
       for (Path earlier : copies()) {
         if (!earlier.equals(target)) {
-          deleteTree(earlier);
+          DurableFiles.deleteTree(earlier);
         }
       }
       log.info("all data copied to {}", target);
@@ -252,15 +252,5 @@ final class ServerProcess implements NodeProcess, Checkpoints.Maker {
             saves.count() + (failed ? 0 : 1));
     hasCopy |= !failed;
     serveWaitingPeers();
-  }
-
-  private static void deleteTree(Path root) throws IOException {
-    List<Path> all;
-    try (Stream<Path> found = Files.walk(root)) {
-      all = found.sorted(Comparator.reverseOrder()).toList();
-    }
-    for (Path one : all) {
-      Files.delete(one);
-    }
   }
 }

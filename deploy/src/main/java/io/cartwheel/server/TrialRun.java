@@ -3,19 +3,17 @@ package io.cartwheel.server;
 import io.cartwheel.server.cli.Cli;
 import io.cartwheel.server.cli.Salvager;
 import io.cartwheel.server.support.NeutralLocale;
+import io.cartwheel.storage.DurableFiles;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.Inet4Address;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -66,7 +64,7 @@ final class TrialRun {
         awaitService(port, cluster.password());
       }
     } finally {
-      delete(directory);
+      DurableFiles.deleteTree(directory);
     }
   }
 
@@ -97,20 +95,6 @@ final class TrialRun {
       socket.setSoTimeout(TIMEOUT_MILLIS);
       socket.getOutputStream().write(commands.toString().getBytes(StandardCharsets.US_ASCII));
       return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
-    }
-  }
-
-  private static void delete(Path directory) throws IOException {
-    try (Stream<Path> files = Files.walk(directory)) {
-      files
-          .sorted(Comparator.reverseOrder())
-          .forEach(file -> {
-            try {
-              Files.delete(file);
-            } catch (IOException e) {
-              throw new UncheckedIOException(e);
-            }
-          });
     }
   }
 }

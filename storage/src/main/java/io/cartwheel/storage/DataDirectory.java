@@ -1,7 +1,7 @@
 package io.cartwheel.storage;
 
+import io.cartwheel.storage.DurableFiles.DirectorySync;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.charset.StandardCharsets;
@@ -235,17 +235,9 @@ public final class DataDirectory implements AutoCloseable {
     void fill(Path data) throws IOException;
   }
 
-  /** Makes the names in a directory durable. */
-  @FunctionalInterface
-  interface DirectorySync {
-    void sync(Path directory) throws IOException;
-  }
-
   /** Makes the entries of a directory durable. */
   public static void syncDirectory(Path directory) throws IOException {
-    try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-      channel.force(true);
-    }
+    DurableFiles.sync(directory);
   }
 
   /** Releases the directory. Idempotent. */
@@ -414,25 +406,12 @@ public final class DataDirectory implements AutoCloseable {
   private static void replace(Path directory, String name, String text, DirectorySync sync)
       throws IOException {
     Path unfinished = directory.resolve(name + BEING_WRITTEN);
-    try (FileChannel channel =
-        FileChannel.open(
-            unfinished,
-            StandardOpenOption.CREATE,
-            StandardOpenOption.WRITE,
-            StandardOpenOption.TRUNCATE_EXISTING)) {
-      ByteBuffer rest = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
-      while (rest.hasRemaining()) {
-        channel.write(rest);
-      }
-      channel.force(true);
-    }
-    Files.move(unfinished, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
-    sync.sync(directory);
+    DurableFiles.replace(Files.writeString(unfinished, text), directory.resolve(name), sync);
   }
 
   private static void deleteTree(Path root) {
     try {
-      SalvageFiles.deleteTree(root);
+      DurableFiles.deleteTree(root);
     } catch (IOException e) {
       // The failure that led here is being reported; what is left is called ".partial-" and harms
       // nobody.

@@ -1,11 +1,8 @@
 package io.cartwheel.storage;
 
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -39,7 +36,7 @@ public final class SalvageFiles {
    * @throws IOException also if the disk has too little free space
    */
   public static Path stage(Path directory, long neededBytes) throws IOException {
-    deleteTree(directory.resolve(STAGE));
+    DurableFiles.deleteTree(directory.resolve(STAGE));
     long freeBytes = Files.getFileStore(directory).getUsableSpace();
     if (freeBytes < neededBytes + SPARE_BYTES) {
       throw new IOException(
@@ -52,7 +49,7 @@ public final class SalvageFiles {
   /** Deletes an unfinished copy, as far as that is possible. */
   public static void discardStage(Path directory) {
     try {
-      deleteTree(directory.resolve(STAGE));
+      DurableFiles.deleteTree(directory.resolve(STAGE));
     } catch (IOException e) {
       // Nothing reads it, and the next salvage deletes it.
     }
@@ -109,28 +106,8 @@ public final class SalvageFiles {
     return stage;
   }
 
-  /** Deletes a directory with all that is in it, if it exists. */
-  public static void deleteTree(Path root) throws IOException {
-    if (Files.exists(root)) {
-      try (Stream<Path> files = Files.walk(root)) {
-        for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-          Files.deleteIfExists(file);
-        }
-      }
-    }
-  }
-
-  /** Makes a file's contents, or the names in a directory, durable. */
-  public static void sync(Path path) throws IOException {
-    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-      channel.force(true);
-    }
-  }
-
   private static void move(Path from, Path to) throws IOException {
-    sync(from);
-    Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
-    sync(to.resolveSibling("."));
-    sync(from.resolveSibling("."));
+    DurableFiles.replace(from, to);
+    DurableFiles.sync(from.resolveSibling("."));
   }
 }

@@ -17,7 +17,7 @@ import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.Key;
-import io.cartwheel.storage.SalvageFiles;
+import io.cartwheel.storage.DurableFiles;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
@@ -220,7 +220,7 @@ class NettyNodeTest {
         () -> Stream.of(cluster.nodes).allMatch(node -> node.ring().state().isReady()), "version");
     set(1, "k", "v");
     cluster.stop(emptied);
-    SalvageFiles.deleteTree(directory.resolve("n" + emptied));
+    DurableFiles.deleteTree(directory.resolve("n" + emptied));
 
     try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       cluster.seeds = List.of("127.0.0.1:" + silent.getLocalPort());

@@ -1,13 +1,10 @@
 package io.cartwheel.storage.jdbc;
 
-import io.cartwheel.storage.DataDirectory;
 import io.cartwheel.storage.DiskFullException;
+import io.cartwheel.storage.DurableFiles;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
@@ -46,11 +43,7 @@ final class SqliteFile {
     Files.deleteIfExists(copy);
     try {
       if (isCopied(file, copy)) {
-        try (FileChannel channel = FileChannel.open(copy, StandardOpenOption.WRITE)) {
-          channel.force(true);
-        }
-        Files.move(copy, file, StandardCopyOption.ATOMIC_MOVE);
-        DataDirectory.syncDirectory(file.resolveSibling("."));
+        DurableFiles.replace(copy, file);
       }
     } catch (SQLException e) {
       Files.deleteIfExists(copy);

@@ -1,6 +1,7 @@
 package io.cartwheel.storage.memory;
 
 import io.cartwheel.storage.DataDirectory;
+import io.cartwheel.storage.DurableFiles;
 import io.cartwheel.storage.StorageException;
 import io.cartwheel.storage.Table;
 import java.io.BufferedInputStream;
@@ -12,7 +13,6 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,11 +60,8 @@ final class CheckpointFile {
       }
       out.writeByte(END);
       out.writeLong(checksum.getValue());
-      out.flush();
-      file.getChannel().force(true);
     }
-    Files.move(unfinished, data.resolve(NAME), StandardCopyOption.ATOMIC_MOVE);
-    DataDirectory.syncDirectory(data);
+    DurableFiles.replace(unfinished, data.resolve(NAME));
   }
 
   /**

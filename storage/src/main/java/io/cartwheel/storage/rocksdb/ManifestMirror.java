@@ -5,7 +5,7 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import io.cartwheel.storage.SalvageFiles;
+import io.cartwheel.storage.DurableFiles;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -76,7 +76,7 @@ final class ManifestMirror {
       mirroredBytes = copy(manifest, mirrorOf(manifest), isNew ? 0 : mirroredBytes);
       if (isNew) {
         mirrored = manifest;
-        SalvageFiles.sync(data);
+        DurableFiles.sync(data);
         for (Path mirror : mirrors()) {
           if (!mirror.equals(mirrorOf(manifest))) {
             Files.delete(mirror);
@@ -143,7 +143,7 @@ final class ManifestMirror {
       transfer(mirrorOf(manifest), copy, 0, Manifest.validBytes(mirrorOf(manifest)));
       Manifest.dropInvalidEnd(copy);
     }
-    SalvageFiles.sync(Files.writeString(target.resolve(CURRENT), manifest.getFileName() + "\n"));
+    DurableFiles.sync(Files.writeString(target.resolve(CURRENT), manifest.getFileName() + "\n"));
   }
 
   /** Null without a mirror, or if a release that keeps none has begun another manifest since. */
@@ -198,7 +198,7 @@ final class ManifestMirror {
     if (end <= offset) {
       return offset;
     }
-    SalvageFiles.sync(from);
+    DurableFiles.sync(from);
     transfer(from, to, offset, end);
     return end;
   }

@@ -2,6 +2,7 @@ package io.cartwheel.storage.rocksdb;
 
 import io.cartwheel.storage.Damage;
 import io.cartwheel.storage.DataDirectory;
+import io.cartwheel.storage.DurableFiles;
 import io.cartwheel.storage.KeyRange;
 import io.cartwheel.storage.Salvage;
 import io.cartwheel.storage.SalvageFiles;
@@ -152,7 +153,7 @@ final class RocksDbSalvage {
 
   private void copyAllButTables(Path target) throws IOException {
     for (Path file : filesNamed("IDENTITY|\\d+\\.log")) {
-      SalvageFiles.sync(Files.copy(file, target.resolve(file.getFileName())));
+      DurableFiles.sync(Files.copy(file, target.resolve(file.getFileName())));
     }
     mirror.copyManifestTo(target);
   }
@@ -161,7 +162,7 @@ final class RocksDbSalvage {
     try {
       Files.createLink(link, file);
     } catch (UnsupportedOperationException | FileSystemException hasNoLinks) {
-      SalvageFiles.sync(Files.copy(file, link));
+      DurableFiles.sync(Files.copy(file, link));
     }
   }
 

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.cartwheel.storage.Durability;
-import io.cartwheel.storage.SalvageFiles;
+import io.cartwheel.storage.DurableFiles;
 import io.cartwheel.storage.StorageEngine;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -66,7 +66,7 @@ public abstract class PowerLossContract extends LifecycleContract {
         } catch (RuntimeException | AssertionError e) {
           failures.add("before call %d, after batch %d: %s".formatted(i, acknowledged, e));
         }
-        SalvageFiles.deleteTree(image);
+        DurableFiles.deleteTree(image);
       }
       SystemCall call = calls.get(i);
       if (!call.isOutput()) {

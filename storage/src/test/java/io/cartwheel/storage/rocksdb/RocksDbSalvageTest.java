@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.storage.BackingStore;
 import io.cartwheel.storage.Damage;
+import io.cartwheel.storage.DurableFiles;
 import io.cartwheel.storage.KeyRange;
 import io.cartwheel.storage.Salvage;
 import io.cartwheel.storage.SalvageFiles;
@@ -273,7 +274,7 @@ class RocksDbSalvageTest {
   private void useCopy() throws IOException {
     Path original = root.resolve("node");
     directory = root.resolve("copy");
-    SalvageFiles.deleteTree(directory);
+    DurableFiles.deleteTree(directory);
     Files.createDirectories(directory.resolve("data"));
     Files.copy(original.resolve("FORMAT"), directory.resolve("FORMAT"));
     for (Path file : filesIn(original)) {

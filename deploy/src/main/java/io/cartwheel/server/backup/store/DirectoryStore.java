@@ -1,5 +1,6 @@
 package io.cartwheel.server.backup.store;
 
+import io.cartwheel.storage.DurableFiles;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -192,7 +193,7 @@ public final class DirectoryStore implements Store {
     if (!folder.endsWith(PARTIAL)) {
       rename(directory.resolve(folder), partial);
     }
-    PrivateFiles.deleteTree(partial);
+    DurableFiles.deleteTree(partial);
   }
 
   private static void rename(Path from, Path to) throws IOException {

@@ -2,6 +2,7 @@ package io.cartwheel.server.backup.store;
 
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 
+import io.cartwheel.storage.DurableFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
@@ -181,6 +182,6 @@ public final class S3Store implements Store {
     renewer.shutdown();
     lease.release();
     bucket.close();
-    PrivateFiles.deleteTree(scratch);
+    DurableFiles.deleteTree(scratch);
   }
 }

@@ -5,17 +5,16 @@ import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.Retries;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.client.TargetLimits;
+import io.cartwheel.storage.DurableFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /** A private Cartwheel node on loopback, with its data in a temporary directory. */
 public final class ScratchNode implements Closeable {
@@ -103,10 +102,6 @@ public final class ScratchNode implements Closeable {
   @Override
   public void close() throws IOException {
     stop.run();
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
-    }
+    DurableFiles.deleteTree(directory);
   }
 }
