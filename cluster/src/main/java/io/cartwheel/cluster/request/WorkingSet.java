@@ -186,12 +186,16 @@ public final class WorkingSet {
   public void apply(int key, Change change) {
     if (values != null) {
       values[key].change = Change.both(values[key].change, Change.resolved(change, nowMillis));
-    } else if (change instanceof Change.Put put) {
-      put(drafts().get(key), put);
-    } else if (change instanceof Change.Edit edit) {
-      drafts().get(key).edit(edit.value(), edit.type(), edit.expiryMillis(), edit.isIncrement());
-    } else if (change instanceof Change.Delete) {
-      drafts().get(key).delete();
+      return;
+    }
+    switch (change) {
+      case Change.Put put -> put(drafts().get(key), put);
+      case Change.Edit edit ->
+          drafts()
+              .get(key)
+              .edit(edit.value(), edit.type(), edit.expiryMillis(), edit.isIncrement());
+      case Change.Delete _ -> drafts().get(key).delete();
+      case Change.None _ -> {}
     }
   }
 

@@ -49,12 +49,12 @@ public final class Permissions {
       return new Denial(Reason.COMMAND, needs.command, null);
     }
     Needs.Need unmet = needs.all.get(furthest);
-    if (unmet instanceof Needs.Key key) {
-      return new Denial(Reason.KEY, new String(key.name(), ISO_8859_1), null);
-    } else if (unmet instanceof Needs.Channel channel) {
-      return new Denial(Reason.CHANNEL, new String(channel.name(), ISO_8859_1), null);
-    }
-    return new Denial(Reason.KEY, "*", ((Needs.AllKeys) unmet).error());
+    return switch (unmet) {
+      case Needs.Key key -> new Denial(Reason.KEY, new String(key.name(), ISO_8859_1), null);
+      case Needs.Channel channel ->
+          new Denial(Reason.CHANNEL, new String(channel.name(), ISO_8859_1), null);
+      case Needs.AllKeys all -> new Denial(Reason.KEY, "*", all.error());
+    };
   }
 
   /** Whether the user has any right to a key, and so may learn that it exists. */

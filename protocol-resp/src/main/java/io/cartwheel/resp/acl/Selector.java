@@ -50,14 +50,14 @@ public final class Selector {
   }
 
   boolean meets(Needs.Need need) {
-    if (need instanceof Needs.Key key) {
-      return keys.match(key.name(), key.access());
-    } else if (need instanceof Needs.Channel channel) {
-      return channel.isPattern()
-          ? channels.hasLiterally(new String(channel.name(), ISO_8859_1), KeyAccess.READ_WRITE)
-          : channels.match(channel.name(), KeyAccess.READ_WRITE);
-    }
-    return keys.matchEverything(((Needs.AllKeys) need).access());
+    return switch (need) {
+      case Needs.Key key -> keys.match(key.name(), key.access());
+      case Needs.Channel channel ->
+          channel.isPattern()
+              ? channels.hasLiterally(new String(channel.name(), ISO_8859_1), KeyAccess.READ_WRITE)
+              : channels.match(channel.name(), KeyAccess.READ_WRITE);
+      case Needs.AllKeys all -> keys.matchEverything(all.access());
+    };
   }
 
   Selector intersection(Selector other, CommandCatalog catalog) {

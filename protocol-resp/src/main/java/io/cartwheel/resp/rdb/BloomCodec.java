@@ -38,21 +38,22 @@ final class BloomCodec implements ModuleCodec {
 
   @Override
   public void write(Part part, RdbOutput out) {
-    if (part instanceof Part.FilterTotals totals) {
-      Growth growth = totals.growth();
-      writeUnsigned(out, totals.items(), totals.layers(), growth.options(), growth.expansion());
-    } else if (part instanceof Part.LayerStart start) {
-      Layer layer = start.layer();
-      writeUnsigned(out, layer.capacity());
-      writeDouble(out, layer.error());
-      writeUnsigned(out, layer.probes());
-      writeDouble(out, layer.bitsPerItem());
-      writeUnsigned(out, layer.bits(), 0);
-      out.u8(ModuleData.STRING).length(layer.sizeBytes());
-    } else if (part instanceof Part.LayerBytes piece) {
-      out.raw(piece.bytes());
-    } else {
-      writeUnsigned(out, ((Part.LayerEnd) part).items());
+    switch ((Part.OfFilter) part) {
+      case Part.FilterTotals totals -> {
+        Growth growth = totals.growth();
+        writeUnsigned(out, totals.items(), totals.layers(), growth.options(), growth.expansion());
+      }
+      case Part.LayerStart start -> {
+        Layer layer = start.layer();
+        writeUnsigned(out, layer.capacity());
+        writeDouble(out, layer.error());
+        writeUnsigned(out, layer.probes());
+        writeDouble(out, layer.bitsPerItem());
+        writeUnsigned(out, layer.bits(), 0);
+        out.u8(ModuleData.STRING).length(layer.sizeBytes());
+      }
+      case Part.LayerBytes piece -> out.raw(piece.bytes());
+      case Part.LayerEnd end -> writeUnsigned(out, end.items());
     }
   }
 

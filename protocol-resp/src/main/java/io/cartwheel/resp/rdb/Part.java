@@ -20,6 +20,12 @@ public sealed interface Part {
   /** About how many bytes of data it holds. */
   long sizeBytes();
 
+  /** The parts of a stream. */
+  sealed interface OfStream extends Part {}
+
+  /** The parts of a Bloom filter. */
+  sealed interface OfFilter extends Part {}
+
   /** A whole string or JSON document, an item of a list, or a member of a set. */
   record Text(byte[] bytes) implements Part {
     @Override
@@ -52,7 +58,7 @@ public sealed interface Part {
   }
 
   /** One or more consecutive entries that Redis keeps in one node of a stream. */
-  record Entries(List<StreamEntry> entries) implements Part {
+  record Entries(List<StreamEntry> entries) implements OfStream {
     @Override
     public long sizeBytes() {
       return entries.stream().mapToLong(StreamEntry::sizeBytes).sum();
@@ -60,7 +66,7 @@ public sealed interface Part {
   }
 
   /** What a stream remembers of its removed entries. */
-  record StreamTotals(EntryId lastId, EntryId maxDeletedId, long entriesAdded) implements Part {
+  record StreamTotals(EntryId lastId, EntryId maxDeletedId, long entriesAdded) implements OfStream {
     @Override
     public long sizeBytes() {
       return 2L * EntryId.BYTES + Long.BYTES;
@@ -68,7 +74,7 @@ public sealed interface Part {
   }
 
   /** A consumer group; {@code entriesRead} is -1 if unknown. */
-  record Group(byte[] name, EntryId lastId, long entriesRead) implements Part {
+  record Group(byte[] name, EntryId lastId, long entriesRead) implements OfStream {
     @Override
     public long sizeBytes() {
       return (long) name.length + EntryId.BYTES + Long.BYTES;
@@ -77,7 +83,7 @@ public sealed interface Part {
 
   /** A consumer of a group; its active time is -1 if it never got an entry. */
   record GroupConsumer(byte[] group, byte[] name, long seenMillis, long activeMillis)
-      implements Part {
+      implements OfStream {
     /** From a source without active times. */
     public GroupConsumer(byte[] group, byte[] name, long seenMillis) {
       this(group, name, seenMillis, seenMillis);
@@ -95,7 +101,7 @@ public sealed interface Part {
    * @param consumer empty if XNACK has released the entry, as XPENDING shows it
    */
   record Pending(byte[] group, byte[] consumer, EntryId id, long deliveredMillis, long deliveries)
-      implements Part {
+      implements OfStream {
     @Override
     public long sizeBytes() {
       return (long) group.length + consumer.length + EntryId.BYTES + 2 * Long.BYTES;
@@ -103,7 +109,7 @@ public sealed interface Part {
   }
 
   /** What a Bloom filter says of all its layers. */
-  record FilterTotals(long items, int layers, Growth growth) implements Part {
+  record FilterTotals(long items, int layers, Growth growth) implements OfFilter {
     @Override
     public long sizeBytes() {
       return 2L * Long.BYTES;
@@ -111,7 +117,7 @@ public sealed interface Part {
   }
 
   /** The geometry of a Bloom filter's next layer. */
-  record LayerStart(Layer layer) implements Part {
+  record LayerStart(Layer layer) implements OfFilter {
     @Override
     public long sizeBytes() {
       return 5L * Long.BYTES;
@@ -119,7 +125,7 @@ public sealed interface Part {
   }
 
   /** The next bytes of a layer. */
-  record LayerBytes(byte[] bytes) implements Part {
+  record LayerBytes(byte[] bytes) implements OfFilter {
     /** Of each but a layer's last, whatever the source. A multiple of the size of stored blocks. */
     public static final int LENGTH = 16 << 10;
 
@@ -130,7 +136,7 @@ public sealed interface Part {
   }
 
   /** How many items the layer has. */
-  record LayerEnd(long items) implements Part {
+  record LayerEnd(long items) implements OfFilter {
     @Override
     public long sizeBytes() {
       return Long.BYTES;

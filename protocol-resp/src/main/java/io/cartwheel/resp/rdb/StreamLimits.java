@@ -24,21 +24,32 @@ public final class StreamLimits {
 
   /** Takes the parts in their order. Those of other types always fit. */
   public void requireFit(Part part) throws TooLargeException {
-    if (part instanceof Part.Entries node) {
-      for (Part.StreamEntry entry : node.entries()) {
-        long packedBytes =
-            NODE_BYTES + entry.fields().stream().mapToLong(one -> one.length + ITEM_BYTES).sum();
-        if (packedBytes > (long) maxValueBytes + RdbInput.PACKING_BYTES) {
-          throw new TooLargeException(packedBytes, maxValueBytes);
+    switch (part) {
+      case Part.Entries node -> {
+        for (Part.StreamEntry entry : node.entries()) {
+          long packedBytes =
+              NODE_BYTES + entry.fields().stream().mapToLong(one -> one.length + ITEM_BYTES).sum();
+          if (packedBytes > (long) maxValueBytes + RdbInput.PACKING_BYTES) {
+            throw new TooLargeException(packedBytes, maxValueBytes);
+          }
         }
       }
-    } else if (part instanceof Part.Group group) {
-      pendingEntries = 0;
-      requireFit(group.name().length);
-    } else if (part instanceof Part.GroupConsumer consumer) {
-      requireFit(consumer.name().length);
-    } else if (part instanceof Part.Pending && ++pendingEntries > PendingTable.MAX_ENTRIES) {
-      throw tooManyPending();
+      case Part.Group group -> {
+        pendingEntries = 0;
+        requireFit(group.name().length);
+      }
+      case Part.GroupConsumer consumer -> requireFit(consumer.name().length);
+      case Part.Pending _ -> {
+        if (++pendingEntries > PendingTable.MAX_ENTRIES) {
+          throw tooManyPending();
+        }
+      }
+      case Part.StreamTotals _,
+          Part.Text _,
+          Part.Scored _,
+          Part.Field _,
+          Part.OfFilter _,
+          Part.Unsupported _ -> {}
     }
   }
 

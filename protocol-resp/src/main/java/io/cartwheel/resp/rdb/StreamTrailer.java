@@ -25,21 +25,24 @@ final class StreamTrailer {
   private EntryId topId = EntryId.ZERO;
 
   void add(Part part) {
-    if (part instanceof Part.Entries node) {
-      firstId = length == 0 ? node.entries().get(0).id() : firstId;
-      topId = node.entries().get(node.entries().size() - 1).id();
-      length += node.entries().size();
-    } else if (part instanceof Part.StreamTotals given) {
-      totals = given;
-    } else if (part instanceof Part.Group group) {
-      groups.add(new GroupState(group, new ArrayList<>(), new TreeMap<>(Arrays::compareUnsigned)));
-    } else if (part instanceof Part.GroupConsumer consumer) {
-      lastGroup().seenMillis.put(consumer.name(), consumer.seenMillis());
-    } else if (part instanceof Part.Pending pending) {
-      lastGroup().pending.add(pending);
-      lastGroup().seenMillis.putIfAbsent(pending.consumer(), pending.deliveredMillis());
-    } else {
-      throw new IllegalArgumentException("no encoding for " + part);
+    switch (part) {
+      case Part.Entries node -> {
+        firstId = length == 0 ? node.entries().get(0).id() : firstId;
+        topId = node.entries().get(node.entries().size() - 1).id();
+        length += node.entries().size();
+      }
+      case Part.StreamTotals given -> totals = given;
+      case Part.Group group ->
+          groups.add(
+              new GroupState(group, new ArrayList<>(), new TreeMap<>(Arrays::compareUnsigned)));
+      case Part.GroupConsumer consumer ->
+          lastGroup().seenMillis.put(consumer.name(), consumer.seenMillis());
+      case Part.Pending pending -> {
+        lastGroup().pending.add(pending);
+        lastGroup().seenMillis.putIfAbsent(pending.consumer(), pending.deliveredMillis());
+      }
+      case Part.Text _, Part.Scored _, Part.Field _, Part.OfFilter _, Part.Unsupported _ ->
+          throw new IllegalArgumentException("no encoding for " + part);
     }
   }
 

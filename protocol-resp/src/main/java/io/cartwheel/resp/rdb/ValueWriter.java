@@ -37,22 +37,28 @@ final class ValueWriter implements Closeable {
     RdbOutput out = elements.output();
     if (module != null) {
       module.write(part, out);
-    } else if (part instanceof Part.Text text) {
-      out.string(text.bytes());
-    } else if (part instanceof Part.Scored scored) {
-      out.string(scored.member()).signed(Double.doubleToLongBits(scored.score()), Long.BYTES);
-    } else if (part instanceof Part.Field field) {
-      // The final form depends on whether any field expires: see writeFields.
-      out.length(field.expiryMillis()).string(field.name()).string(field.value());
-      if (field.expiryMillis() != Part.NO_EXPIRY) {
-        leastExpiryMillis = Math.min(leastExpiryMillis, field.expiryMillis());
-      }
-    } else if (part instanceof Part.Entries node) {
-      StreamNode.write(node.entries(), out);
-      trailer.add(part);
-    } else {
-      trailer.add(part);
+      count++;
       return;
+    }
+    switch (part) {
+      case Part.Text text -> out.string(text.bytes());
+      case Part.Scored scored ->
+          out.string(scored.member()).signed(Double.doubleToLongBits(scored.score()), Long.BYTES);
+      case Part.Field field -> {
+        // The final form depends on whether any field expires: see writeFields.
+        out.length(field.expiryMillis()).string(field.name()).string(field.value());
+        if (field.expiryMillis() != Part.NO_EXPIRY) {
+          leastExpiryMillis = Math.min(leastExpiryMillis, field.expiryMillis());
+        }
+      }
+      case Part.Entries node -> {
+        StreamNode.write(node.entries(), out);
+        trailer.add(part);
+      }
+      case Part.OfStream _, Part.OfFilter _, Part.Unsupported _ -> {
+        trailer.add(part);
+        return;
+      }
     }
     count++;
   }

@@ -47,27 +47,39 @@ public final class EntryWriter implements PartWriter {
 
   private void addState(Part part, CommandBatch batch) {
     byte[] name = batch.key();
-    if (part instanceof Part.StreamTotals totals) {
-      if (streamLength == 0) {
-        // No command just creates an empty stream.
-        batch.addCommand("XGROUP", "CREATE", name, "group", "0", "MKSTREAM");
-        batch.addCommand("XGROUP", "DESTROY", name, "group");
+    switch (part) {
+      case Part.StreamTotals totals -> {
+        if (streamLength == 0) {
+          // No command just creates an empty stream.
+          batch.addCommand("XGROUP", "CREATE", name, "group", "0", "MKSTREAM");
+          batch.addCommand("XGROUP", "DESTROY", name, "group");
+        }
+        EntryId lastId = Collections.max(List.of(totals.lastId(), topId));
+        long added = Math.max(streamLength, totals.entriesAdded());
+        batch.addCommand(
+            "XSETID", name, lastId, "ENTRIESADDED", added, "MAXDELETEDID", totals.maxDeletedId());
       }
-      EntryId lastId = Collections.max(List.of(totals.lastId(), topId));
-      long added = Math.max(streamLength, totals.entriesAdded());
-      batch.addCommand(
-          "XSETID", name, lastId, "ENTRIESADDED", added, "MAXDELETEDID", totals.maxDeletedId());
-    } else if (part instanceof Part.Group group) {
-      long read = group.entriesRead();
-      batch.addCommand("XGROUP", "CREATE", name, group.name(), group.lastId(), "ENTRIESREAD", read);
-    } else if (part instanceof Part.GroupConsumer consumer) {
-      batch.addCommand("XGROUP", "CREATECONSUMER", name, consumer.group(), consumer.name());
-    } else if (part instanceof Part.Pending one) {
-      List<Object> words = new ArrayList<>(List.of("XCLAIM", name, one.group(), one.consumer(), 0));
-      Collections.addAll(words, one.id(), "TIME", one.deliveredMillis());
-      Collections.addAll(words, "RETRYCOUNT", one.deliveries(), "FORCE", "JUSTID");
-      batch.addCommand(words.toArray());
-      pendingEntries++;
+      case Part.Group group -> {
+        long read = group.entriesRead();
+        batch.addCommand(
+            "XGROUP", "CREATE", name, group.name(), group.lastId(), "ENTRIESREAD", read);
+      }
+      case Part.GroupConsumer consumer ->
+          batch.addCommand("XGROUP", "CREATECONSUMER", name, consumer.group(), consumer.name());
+      case Part.Pending one -> {
+        List<Object> words =
+            new ArrayList<>(List.of("XCLAIM", name, one.group(), one.consumer(), 0));
+        Collections.addAll(words, one.id(), "TIME", one.deliveredMillis());
+        Collections.addAll(words, "RETRYCOUNT", one.deliveries(), "FORCE", "JUSTID");
+        batch.addCommand(words.toArray());
+        pendingEntries++;
+      }
+      case Part.Entries _,
+          Part.Text _,
+          Part.Scored _,
+          Part.Field _,
+          Part.OfFilter _,
+          Part.Unsupported _ -> {}
     }
   }
 

@@ -52,26 +52,22 @@ final class RdbText {
   }
 
   private static String of(Part part) {
-    if (part instanceof Part.Text text) {
-      return text(text.bytes());
-    } else if (part instanceof Part.Scored scored) {
-      return text(scored.member()) + "=" + scored.score();
-    } else if (part instanceof Part.Field field) {
-      return text(field.name()) + "=" + text(field.value()) + expiry(field.expiryMillis());
-    } else if (part instanceof Part.Entries node) {
-      return node.entries().stream()
-          .map(entry -> entry.id() + "" + entry.fields().stream().map(RdbText::text).toList())
-          .collect(Collectors.joining(" "));
-    } else if (part instanceof Part.StreamTotals totals) {
-      return "last=" + totals.lastId();
-    } else if (part instanceof Part.Group group) {
-      return text(group.name()) + "@" + group.lastId();
-    } else if (part instanceof Part.GroupConsumer consumer) {
-      return "consumer=" + text(consumer.name());
-    } else if (part instanceof Part.Pending one) {
-      return one.id() + ">" + text(one.consumer()) + "*" + one.deliveries();
-    }
-    return "(" + ((Part.Unsupported) part).what() + ")";
+    return switch (part) {
+      case Part.Text text -> text(text.bytes());
+      case Part.Scored scored -> text(scored.member()) + "=" + scored.score();
+      case Part.Field field ->
+          text(field.name()) + "=" + text(field.value()) + expiry(field.expiryMillis());
+      case Part.Entries node ->
+          node.entries().stream()
+              .map(entry -> entry.id() + "" + entry.fields().stream().map(RdbText::text).toList())
+              .collect(Collectors.joining(" "));
+      case Part.StreamTotals totals -> "last=" + totals.lastId();
+      case Part.Group group -> text(group.name()) + "@" + group.lastId();
+      case Part.GroupConsumer consumer -> "consumer=" + text(consumer.name());
+      case Part.Pending one -> one.id() + ">" + text(one.consumer()) + "*" + one.deliveries();
+      case Part.Unsupported unsupported -> "(" + unsupported.what() + ")";
+      case Part.OfFilter _ -> part.toString();
+    };
   }
 
   private static String expiry(long millis) {

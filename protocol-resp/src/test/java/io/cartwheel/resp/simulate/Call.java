@@ -128,22 +128,26 @@ final class Call {
   }
 
   static List<String> texts(@Nullable Reply reply) {
-    if (reply instanceof Reply.Array array) {
-      return array.items().stream().flatMap(item -> texts(item).stream()).toList();
-    } else if (reply instanceof Reply.Set set) {
-      return texts(new Reply.Array(set.items()));
-    } else if (reply instanceof Reply.Map map) {
-      return texts(new Reply.Array(map.keysAndValues()));
-    } else if (reply instanceof Reply.Bulk bulk) {
-      return List.of(new String(bulk.bytes(), ISO_8859_1));
-    } else if (reply instanceof Reply.Int number) {
-      return List.of(Long.toString(number.value()));
-    } else if (reply instanceof Reply.Bool bool) {
-      return List.of(bool.value() ? "1" : "0");
-    } else if (reply instanceof Reply.Simple simple) {
-      return List.of(simple.text());
-    }
-    return reply instanceof Reply.Error error ? List.of("-" + error.text()) : List.of();
+    return switch (reply) {
+      case Reply.Array array ->
+          array.items().stream().flatMap(item -> texts(item).stream()).toList();
+      case Reply.Set set -> texts(new Reply.Array(set.items()));
+      case Reply.Map map -> texts(new Reply.Array(map.keysAndValues()));
+      case Reply.Bulk bulk -> List.of(new String(bulk.bytes(), ISO_8859_1));
+      case Reply.Int number -> List.of(Long.toString(number.value()));
+      case Reply.Bool bool -> List.of(bool.value() ? "1" : "0");
+      case Reply.Simple simple -> List.of(simple.text());
+      case Reply.Error error -> List.of("-" + error.text());
+      case Reply.Null _,
+          Reply.NullArray _,
+          Reply.Double _,
+          Reply.Verbatim _,
+          Reply.Push _,
+          Reply.Pushes _,
+          Reply.Encoded _ ->
+          List.of();
+      case null -> List.of();
+    };
   }
 
   @Override

@@ -211,21 +211,20 @@ public final class FileImport {
         maxValueBytes,
         report,
         record -> {
-          if (record instanceof RdbRecord.Key key) {
-            keys.visit(key);
-          } else if (record instanceof RdbRecord.Library library) {
-            libraries.copy(library, options.onConflict);
-          } else if (record instanceof RdbRecord.Auxiliary field
-              && field.name().matches("(redis|valkey)-ver")) {
-            // Valkey's own numbers say nothing about its likeness to Redis.
-            redisVersion =
-                field.name().equals("redis-ver")
-                    ? new String(field.value(), ISO_8859_1)
-                    : VALKEY_AS_REDIS;
-          } else if (record instanceof RdbRecord.Auxiliary field) {
-            hasSlotInfo |= field.name().equals(RdbReader.SLOT_INFO);
-          } else if (record instanceof RdbRecord.Skipped skipped) {
-            report.add(Problem.general(Problem.Reason.INCOMPLETE, "without " + skipped.what()));
+          switch (record) {
+            case RdbRecord.Key key -> keys.visit(key);
+            case RdbRecord.Library library -> libraries.copy(library, options.onConflict);
+            case RdbRecord.Auxiliary field when field.name().matches("(redis|valkey)-ver") -> {
+              // Valkey's own numbers say nothing about its likeness to Redis.
+              redisVersion =
+                  field.name().equals("redis-ver")
+                      ? new String(field.value(), ISO_8859_1)
+                      : VALKEY_AS_REDIS;
+            }
+            case RdbRecord.Auxiliary field ->
+                hasSlotInfo |= field.name().equals(RdbReader.SLOT_INFO);
+            case RdbRecord.Skipped skipped ->
+                report.add(Problem.general(Problem.Reason.INCOMPLETE, "without " + skipped.what()));
           }
         });
   }

@@ -38,19 +38,21 @@ record ServerTraits(
   }
 
   void requireFit(Part part) throws TooLargeException {
-    if (part instanceof Part.Field field) {
-      requireFit(field.name());
-      requireFit(field.value());
-    } else if (part instanceof Part.Text text) {
-      requireFit(text.bytes());
-    } else if (part instanceof Part.Scored scored) {
-      requireFit(scored.member());
-    } else if (part instanceof Part.Entries node) {
-      for (Part.StreamEntry entry : node.entries()) {
-        for (byte[] field : entry.fields()) {
-          requireFit(field);
+    switch (part) {
+      case Part.Field field -> {
+        requireFit(field.name());
+        requireFit(field.value());
+      }
+      case Part.Text text -> requireFit(text.bytes());
+      case Part.Scored scored -> requireFit(scored.member());
+      case Part.Entries node -> {
+        for (Part.StreamEntry entry : node.entries()) {
+          for (byte[] field : entry.fields()) {
+            requireFit(field);
+          }
         }
       }
+      case Part.OfStream _, Part.OfFilter _, Part.Unsupported _ -> {}
     }
   }
 

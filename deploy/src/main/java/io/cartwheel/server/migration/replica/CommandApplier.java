@@ -157,23 +157,22 @@ final class CommandApplier implements Closeable {
       report.add(omission);
     }
     Effect effect = translator.translate(database, command, feed.server.field("redis_version"));
-    if (effect instanceof Effect.Write write) {
-      add(command, write.command(), endOffset);
-    } else if (effect instanceof Effect.Recopy recopy) {
-      skip(recopy.problem(), endOffset);
-    } else if (effect instanceof Effect.Publish publish) {
-      messages.add(publish.command().words());
-    } else if (effect instanceof Effect.Code code) {
-      run(code.command());
-    } else if (effect instanceof Effect.Flush flush) {
-      commit();
-      writer.deleteKeys(flush.database());
-    } else if (effect instanceof Effect.Lost lost) {
-      report.add(lost.problem());
-    } else if (effect instanceof Effect.Resync) {
-      report.warn(
-          "the source has swapped databases or emptied slots, so all keys are copied again");
-      return false;
+    switch (effect) {
+      case Effect.Write write -> add(command, write.command(), endOffset);
+      case Effect.Recopy recopy -> skip(recopy.problem(), endOffset);
+      case Effect.Publish publish -> messages.add(publish.command().words());
+      case Effect.Code code -> run(code.command());
+      case Effect.Flush flush -> {
+        commit();
+        writer.deleteKeys(flush.database());
+      }
+      case Effect.Lost lost -> report.add(lost.problem());
+      case Effect.Resync _ -> {
+        report.warn(
+            "the source has swapped databases or emptied slots, so all keys are copied again");
+        return false;
+      }
+      case Effect.None _ -> {}
     }
     readOffset = endOffset;
     return true;

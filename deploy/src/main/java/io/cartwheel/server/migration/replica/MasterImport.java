@@ -192,25 +192,29 @@ final class MasterImport {
       RdbReader reader = new RdbReader(feed.spool.snapshot(), translator.maxValueBytes());
       reader.versionWarning().ifPresent(report::warn);
       for (RdbRecord record = reader.next(); record != null; record = reader.next()) {
-        if (record instanceof RdbRecord.Key key) {
-          if (keys % keysAtOnce == 0) {
-            throttle.admit(keysAtOnce);
+        switch (record) {
+          case RdbRecord.Key key -> {
+            if (keys % keysAtOnce == 0) {
+              throttle.admit(keysAtOnce);
+            }
+            imported += copy(key, transfer, names);
+            keys++;
           }
-          imported += copy(key, transfer, names);
-          keys++;
-        } else if (record instanceof RdbRecord.Library library) {
-          libraries.add(ImportedLibraries.hashOf(library.code()));
-          options.libraries().beforeLoad(stream, writer, List.of(library.code()));
-          transfer.copy(library, options.onConflict());
-        } else if (record.equals(RdbRecord.Skipped.SLOT_IMPORT)) {
-          // No loss: those keys are imported from the master that still owns their slots.
-        } else if (record instanceof RdbRecord.Skipped skipped) {
-          report.add(Problem.general(Problem.Reason.INCOMPLETE, "without " + skipped.what()));
-        } else if (record instanceof RdbRecord.Auxiliary field && field.name().equals("lua")) {
-          writer.callRepeatable(List.of(List.of("SCRIPT", "LOAD", field.value())));
-        } else if (record instanceof RdbRecord.Auxiliary field
-            && field.name().equals("repl-stream-db")) {
-          database = (int) RedisNumbers.parseLong(field.value()).orElse(0);
+          case RdbRecord.Library library -> {
+            libraries.add(ImportedLibraries.hashOf(library.code()));
+            options.libraries().beforeLoad(stream, writer, List.of(library.code()));
+            transfer.copy(library, options.onConflict());
+          }
+          case RdbRecord.Skipped skipped when skipped.equals(RdbRecord.Skipped.SLOT_IMPORT) -> {
+            // No loss: those keys are imported from the master that still owns their slots.
+          }
+          case RdbRecord.Skipped skipped ->
+              report.add(Problem.general(Problem.Reason.INCOMPLETE, "without " + skipped.what()));
+          case RdbRecord.Auxiliary field when field.name().equals("lua") ->
+              writer.callRepeatable(List.of(List.of("SCRIPT", "LOAD", field.value())));
+          case RdbRecord.Auxiliary field when field.name().equals("repl-stream-db") ->
+              database = (int) RedisNumbers.parseLong(field.value()).orElse(0);
+          case RdbRecord.Auxiliary _ -> {}
         }
       }
     } catch (Receiver.SupersededException | BatchWriter.OvertakenException e) {

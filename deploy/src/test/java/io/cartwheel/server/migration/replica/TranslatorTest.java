@@ -93,18 +93,16 @@ class TranslatorTest {
   }
 
   private static String textOf(Effect effect) {
-    if (effect instanceof Effect.Write write) {
-      return textOf(write.command());
-    } else if (effect instanceof Effect.Code code) {
-      return textOf(code.command());
-    } else if (effect instanceof Effect.Publish publish) {
-      return textOf(publish.command());
-    } else if (effect instanceof Effect.Recopy recopy) {
-      return "recopy " + new String(recopy.problem().key(), UTF_8);
-    } else if (effect instanceof Effect.Lost lost) {
-      return lost.problem().reason().text() + " " + new String(lost.problem().key(), UTF_8);
-    }
-    return effect instanceof Effect.None ? "nothing" : effect.toString();
+    return switch (effect) {
+      case Effect.Write write -> textOf(write.command());
+      case Effect.Code code -> textOf(code.command());
+      case Effect.Publish publish -> textOf(publish.command());
+      case Effect.Recopy recopy -> "recopy " + new String(recopy.problem().key(), UTF_8);
+      case Effect.Lost lost ->
+          lost.problem().reason().text() + " " + new String(lost.problem().key(), UTF_8);
+      case Effect.Flush _, Effect.Resync _ -> effect.toString();
+      case Effect.None _ -> "nothing";
+    };
   }
 
   private static String textOf(LoggedCommand command) {

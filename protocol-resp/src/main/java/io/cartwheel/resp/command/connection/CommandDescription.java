@@ -77,26 +77,33 @@ final class CommandDescription {
   private static Reply keySpec(KeySpec keys) {
     Reply begin = typed("unknown");
     Reply find = typed("unknown");
-    if (keys instanceof KeySpec.Range fixed) {
-      begin = atIndex(fixed.first());
-      find = range(fixed.last() < 0 ? fixed.last() : fixed.last() - fixed.first(), fixed.step(), 0);
-    } else if (keys instanceof KeySpec.Counted counted) {
-      begin = atIndex(counted.at());
-      find =
-          typed(
-              "keynum",
-              "keynumidx",
-              Reply.ZERO,
-              "firstkey",
-              Reply.ONE,
-              "keystep",
-              Reply.integer(counted.step()));
-    } else if (keys instanceof KeySpec.AfterKeyword one) {
-      begin = afterKeyword(one.keyword(), one.from());
-      find = range(0, 1, 0);
-    } else if (keys instanceof KeySpec.HalfAfterKeyword half) {
-      begin = afterKeyword(half.keyword(), half.from());
-      find = range(-1, 1, 2);
+    switch (keys) {
+      case KeySpec.Range fixed -> {
+        begin = atIndex(fixed.first());
+        find =
+            range(fixed.last() < 0 ? fixed.last() : fixed.last() - fixed.first(), fixed.step(), 0);
+      }
+      case KeySpec.Counted counted -> {
+        begin = atIndex(counted.at());
+        find =
+            typed(
+                "keynum",
+                "keynumidx",
+                Reply.ZERO,
+                "firstkey",
+                Reply.ONE,
+                "keystep",
+                Reply.integer(counted.step()));
+      }
+      case KeySpec.AfterKeyword one -> {
+        begin = afterKeyword(one.keyword(), one.from());
+        find = range(0, 1, 0);
+      }
+      case KeySpec.HalfAfterKeyword half -> {
+        begin = afterKeyword(half.keyword(), half.from());
+        find = range(-1, 1, 2);
+      }
+      case KeySpec.Unknown _ -> {}
     }
     return map("flags", words("", keys.flags()), "begin_search", begin, "find_keys", find);
   }

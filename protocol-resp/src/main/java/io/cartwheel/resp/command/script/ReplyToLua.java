@@ -15,35 +15,27 @@ import java.util.List;
 /** What a script sees of a command's reply. */
 record ReplyToLua(Sandbox sandbox, boolean isResp3) {
   LuaValue of(Reply reply) {
-    if (reply instanceof Reply.Bulk bulk) {
-      return sandbox.string(bulk.bytes());
-    } else if (reply instanceof Reply.Int number) {
-      return valueOf((double) number.value());
-    } else if (reply instanceof Reply.Simple simple) {
-      return sandbox.table("ok", sandbox.string(simple.text()));
-    } else if (reply instanceof Reply.Error error) {
-      return sandbox.table("err", sandbox.string(error.text()));
-    } else if (reply instanceof Reply.Null || reply instanceof Reply.NullArray) {
-      return isResp3 ? NIL : LuaValue.FALSE;
-    } else if (reply instanceof Reply.Array array) {
-      return array(array.items());
-    } else if (reply instanceof Reply.Map map) {
-      return isResp3 ? keyed(map.keysAndValues(), true) : array(map.keysAndValues());
-    } else if (reply instanceof Reply.Set set) {
-      return isResp3 ? keyed(set.items(), false) : array(set.items());
-    } else if (reply instanceof Reply.Double number) {
-      return isResp3
-          ? sandbox.table("double", valueOf(number.value()))
-          : sandbox.string(RedisNumbers.format(number.value()));
-    } else if (reply instanceof Reply.Bool bool) {
-      if (isResp3) {
-        return bool.value() ? LuaValue.TRUE : LuaValue.FALSE;
-      }
-      return valueOf(bool.value() ? 1.0 : 0.0);
-    } else if (reply instanceof Reply.Verbatim verbatim) {
-      return sandbox.string(verbatim.text().getBytes(UTF_8));
-    }
-    throw new IllegalArgumentException("no command on keys answers " + reply);
+    return switch (reply) {
+      case Reply.Bulk bulk -> sandbox.string(bulk.bytes());
+      case Reply.Int number -> valueOf((double) number.value());
+      case Reply.Simple simple -> sandbox.table("ok", sandbox.string(simple.text()));
+      case Reply.Error error -> sandbox.table("err", sandbox.string(error.text()));
+      case Reply.Null _, Reply.NullArray _ -> isResp3 ? NIL : LuaValue.FALSE;
+      case Reply.Array array -> array(array.items());
+      case Reply.Map map -> isResp3 ? keyed(map.keysAndValues(), true) : array(map.keysAndValues());
+      case Reply.Set set -> isResp3 ? keyed(set.items(), false) : array(set.items());
+      case Reply.Double number ->
+          isResp3
+              ? sandbox.table("double", valueOf(number.value()))
+              : sandbox.string(RedisNumbers.format(number.value()));
+      case Reply.Bool bool ->
+          isResp3
+              ? (bool.value() ? LuaValue.TRUE : LuaValue.FALSE)
+              : valueOf(bool.value() ? 1.0 : 0.0);
+      case Reply.Verbatim verbatim -> sandbox.string(verbatim.text().getBytes(UTF_8));
+      case Reply.Push _, Reply.Pushes _, Reply.Encoded _ ->
+          throw new IllegalArgumentException("no command on keys answers " + reply);
+    };
   }
 
   private LuaTable array(List<Reply> items) {

@@ -11,7 +11,6 @@ import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The binary form of the replies that updates yield: the type's byte as in RESP3, then the content.
@@ -25,20 +24,26 @@ final class ReplyCodec {
 
   /** Exactly what {@link #write} writes, so that a long reply is copied only once. */
   static long sizeOf(Reply reply) {
-    if (reply instanceof Reply.Bulk bulk) {
-      return 1L + ByteWriter.sizeOfBytes(bulk.bytes().length);
-    } else if (reply instanceof Reply.Int || reply instanceof Reply.Double) {
-      return 1 + Long.BYTES;
-    } else if (reply == Reply.OK
-        || reply instanceof Reply.Bool
-        || reply instanceof Reply.Null
-        || reply instanceof Reply.NullArray) {
-      return 1;
-    }
-    List<Reply> items = itemsOf(reply);
-    if (items == null) {
-      return 1L + ByteWriter.sizeOfBytes(textOf(reply).length);
-    }
+    return switch (reply) {
+      case Reply.Bulk bulk -> sizeOfText(bulk.bytes());
+      case Reply.Int _, Reply.Double _ -> 1 + Long.BYTES;
+      case Reply.Bool _, Reply.Null _, Reply.NullArray _ -> 1;
+      case Reply.Simple simple ->
+          reply == Reply.OK ? 1 : sizeOfText(simple.text().getBytes(ISO_8859_1));
+      case Reply.Error error -> sizeOfText(error.text().getBytes(ISO_8859_1));
+      case Reply.Verbatim verbatim -> sizeOfText(verbatim.text().getBytes(UTF_8));
+      case Reply.Array array -> sizeOfItems(array.items());
+      case Reply.Map map -> sizeOfItems(map.keysAndValues());
+      case Reply.Set set -> sizeOfItems(set.items());
+      case Reply.Push _, Reply.Pushes _, Reply.Encoded _ -> throw unexpected(reply);
+    };
+  }
+
+  private static long sizeOfText(byte[] text) {
+    return 1L + ByteWriter.sizeOfBytes(text.length);
+  }
+
+  private static long sizeOfItems(List<Reply> items) {
     long bytes = 1 + Integer.BYTES;
     for (int i = 0; i < items.size(); i++) {
       bytes += sizeOf(items.get(i));
@@ -47,25 +52,27 @@ final class ReplyCodec {
   }
 
   static ByteWriter write(ByteWriter out, Reply reply) {
-    if (reply instanceof Reply.Bulk bulk) {
-      return out.writeByte('$').writeBytes(bulk.bytes());
-    } else if (reply instanceof Reply.Int number) {
-      return out.writeByte(':').writeLong(number.value());
-    } else if (reply instanceof Reply.Double number) {
-      return out.writeByte(',').writeLong(Double.doubleToLongBits(number.value()));
-    } else if (reply instanceof Reply.Bool bool) {
-      return out.writeByte(bool.value() ? 't' : 'f');
-    } else if (reply == Reply.OK
-        || reply instanceof Reply.Null
-        || reply instanceof Reply.NullArray) {
-      return out.writeByte(reply == Reply.OK ? 'K' : reply instanceof Reply.Null ? '_' : 'N');
-    }
-    List<Reply> items = itemsOf(reply);
-    if (items == null) {
-      int type = reply instanceof Reply.Error ? '-' : reply instanceof Reply.Simple ? '+' : '=';
-      return out.writeByte(type).writeBytes(textOf(reply));
-    }
-    out.writeByte(reply instanceof Reply.Array ? '*' : reply instanceof Reply.Map ? '%' : '~');
+    return switch (reply) {
+      case Reply.Bulk bulk -> out.writeByte('$').writeBytes(bulk.bytes());
+      case Reply.Int number -> out.writeByte(':').writeLong(number.value());
+      case Reply.Double number ->
+          out.writeByte(',').writeLong(Double.doubleToLongBits(number.value()));
+      case Reply.Bool bool -> out.writeByte(bool.value() ? 't' : 'f');
+      case Reply.Null _ -> out.writeByte('_');
+      case Reply.NullArray _ -> out.writeByte('N');
+      case Reply.Simple _ when reply == Reply.OK -> out.writeByte('K');
+      case Reply.Simple simple -> out.writeByte('+').writeBytes(simple.text().getBytes(ISO_8859_1));
+      case Reply.Error error -> out.writeByte('-').writeBytes(error.text().getBytes(ISO_8859_1));
+      case Reply.Verbatim verbatim ->
+          out.writeByte('=').writeBytes(verbatim.text().getBytes(UTF_8));
+      case Reply.Array array -> writeItems(out.writeByte('*'), array.items());
+      case Reply.Map map -> writeItems(out.writeByte('%'), map.keysAndValues());
+      case Reply.Set set -> writeItems(out.writeByte('~'), set.items());
+      case Reply.Push _, Reply.Pushes _, Reply.Encoded _ -> throw unexpected(reply);
+    };
+  }
+
+  private static ByteWriter writeItems(ByteWriter out, List<Reply> items) {
     out.writeInt(items.size());
     items.forEach(item -> write(out, item));
     return out;
@@ -118,23 +125,7 @@ final class ReplyCodec {
     return items;
   }
 
-  private static @Nullable List<Reply> itemsOf(Reply reply) {
-    if (reply instanceof Reply.Array array) {
-      return array.items();
-    }
-    return reply instanceof Reply.Map map
-        ? map.keysAndValues()
-        : reply instanceof Reply.Set set ? set.items() : null;
-  }
-
-  private static byte[] textOf(Reply reply) {
-    if (reply instanceof Reply.Error error) {
-      return error.text().getBytes(ISO_8859_1);
-    } else if (reply instanceof Reply.Simple simple) {
-      return simple.text().getBytes(ISO_8859_1);
-    } else if (reply instanceof Reply.Verbatim verbatim) {
-      return verbatim.text().getBytes(UTF_8);
-    }
-    throw new IllegalArgumentException("no update yields " + reply);
+  private static IllegalArgumentException unexpected(Reply reply) {
+    return new IllegalArgumentException("no update yields " + reply);
   }
 }

@@ -88,35 +88,40 @@ record ExpressionCompiler(Assembler out) {
     Expression expression = unwrapped(wrapped);
     int top = out.top();
     int depth = out.descend();
-    if (expression instanceof Constant || expression instanceof Local) {
-      out.move(target, operand(expression));
-    } else if (expression instanceof Expression.Upvalue upvalue) {
-      out.emit(Opcode.GET_UPVALUE, target, upvalue.index(), 0);
-    } else if (expression instanceof Expression.Global global) {
-      out.at(global.line()).emit(Opcode.GET_GLOBAL, target, out.constant(global.name().text()), 0);
-    } else if (expression instanceof Expression.Function function) {
-      out.emit(Opcode.CLOSURE, target, out.function(StatementCompiler.compile(function, depth)), 0);
-    } else if (expression instanceof Unary unary) {
-      int operand = operand(unary.operand());
-      out.at(unary.line()).emit(unary.opcode(), target, operand, operand, unary.operand().name());
-    } else if (expression instanceof Expression.Concatenation concatenation) {
-      List<Expression> operands = concatenation.operands();
-      for (Expression operand : operands) {
-        push(operand);
+    switch (expression) {
+      case Constant _, Local _ -> out.move(target, operand(expression));
+      case Expression.Upvalue upvalue -> out.emit(Opcode.GET_UPVALUE, target, upvalue.index(), 0);
+      case Expression.Global global ->
+          out.at(global.line())
+              .emit(Opcode.GET_GLOBAL, target, out.constant(global.name().text()), 0);
+      case Expression.Function function ->
+          out.emit(
+              Opcode.CLOSURE, target, out.function(StatementCompiler.compile(function, depth)), 0);
+      case Unary unary -> {
+        int operand = operand(unary.operand());
+        out.at(unary.line()).emit(unary.opcode(), target, operand, operand, unary.operand().name());
       }
-      Name[] names = operands.stream().map(Expression::name).toArray(Name[]::new);
-      out.at(concatenation.line()).emit(Opcode.CONCATENATE, target, top, operands.size(), names);
-    } else if (expression instanceof Chain chain) {
-      chain(chain, target);
-    } else {
-      if (expression instanceof Logical logical) {
+      case Expression.Concatenation concatenation -> {
+        List<Expression> operands = concatenation.operands();
+        for (Expression operand : operands) {
+          push(operand);
+        }
+        Name[] names = operands.stream().map(Expression::name).toArray(Name[]::new);
+        out.at(concatenation.line()).emit(Opcode.CONCATENATE, target, top, operands.size(), names);
+      }
+      case Chain chain -> chain(chain, target);
+      case Logical logical -> {
         logical(logical);
-      } else if (expression instanceof Expression.Table table) {
-        table(table.fields());
-      } else {
-        pushResults(expression, 1);
+        out.move(target, top);
       }
-      out.move(target, top);
+      case Expression.Table table -> {
+        table(table.fields());
+        out.move(target, top);
+      }
+      case Expression.Vararg _, Expression.Parenthesized _ -> {
+        pushResults(expression, 1);
+        out.move(target, top);
+      }
     }
     out.ascend();
     out.setTop(top);

@@ -66,28 +66,27 @@ final class StatementCompiler {
   }
 
   private void statement(Statement statement) {
-    if (statement instanceof Statement.Declaration declaration) {
-      expressions.pushExactly(declaration.values(), declaration.variables().size());
-      declare(declaration.variables());
-    } else if (statement instanceof Statement.Assignment assignment) {
-      assignment(assignment);
-    } else if (statement instanceof Statement.Call call) {
-      expressions.pushResults(call.call(), 0);
-    } else if (statement instanceof Statement.Block block) {
-      block(block.body());
-    } else if (statement instanceof Statement.If conditional) {
-      conditional(conditional);
-    } else if (statement instanceof Statement.While loop) {
-      whileLoop(loop);
-    } else if (statement instanceof Statement.Repeat loop) {
-      repeatLoop(loop);
-    } else if (statement instanceof Statement.For loop) {
-      forLoop(loop);
-    } else if (statement instanceof Statement.Return result) {
-      returning(result.values());
-    } else {
-      close(loops.element().outside);
-      loops.element().exits.add(out.emit(Opcode.JUMP, 0, 0, 0));
+    switch (statement) {
+      case Statement.Declaration declaration -> {
+        expressions.pushExactly(declaration.values(), declaration.variables().size());
+        declare(declaration.variables());
+      }
+      case Statement.Assignment assignment -> assignment(assignment);
+      case Statement.Call call -> expressions.pushResults(call.call(), 0);
+      case Statement.Block block -> block(block.body());
+      case Statement.If conditional -> conditional(conditional);
+      case Statement.While loop -> whileLoop(loop);
+      case Statement.Repeat loop -> repeatLoop(loop);
+      case Statement.For loop -> {
+        forLoop(loop);
+      }
+      case Statement.Return result -> {
+        returning(result.values());
+      }
+      case Statement.Break _ -> {
+        close(loops.element().outside);
+        loops.element().exits.add(out.emit(Opcode.JUMP, 0, 0, 0));
+      }
     }
   }
 
