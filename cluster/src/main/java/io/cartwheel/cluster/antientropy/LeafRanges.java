@@ -25,13 +25,6 @@ public final class LeafRanges {
 
   private LeafRanges() {}
 
-  /** All of the partition. */
-  static Range whole(int partition, int partitions) {
-    return new Range(
-        HashTree.firstOf(partition, partitions, 0),
-        HashTree.firstOf(partition, partitions, HashTree.LEAVES));
-  }
-
   /** The hashes of the root's children, each the XOR of its leaves. */
   public static List<Long> children(long[] leaves) {
     List<Long> children = new ArrayList<>(HashTree.FANOUT);

@@ -1,6 +1,5 @@
 package io.cartwheel.cluster.handoff;
 
-import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.Shard;
 import java.util.HashMap;
@@ -58,9 +57,7 @@ public final class GatewayWait {
 
   /** Whether the gateways allow moves to the taker. The caller polls, which drives the inquiry. */
   synchronized boolean isOverFor(NodeName taker) {
-    if (!shard.ring().isActive(Feature.LINK_REPORTS)) {
-      return true;
-    } else if (!shard.health().isReachable(taker)) {
+    if (!shard.health().isReachable(taker)) {
       // The gateways have to connect anew when the taker is back.
       inquiries.remove(taker);
       return false;

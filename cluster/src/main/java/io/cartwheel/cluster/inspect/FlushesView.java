@@ -55,15 +55,14 @@ public interface FlushesView {
   void serveFlushes(Local local);
 
   /**
-   * Asks all reachable nodes; before the cluster version allows that, only this one.
+   * Asks all reachable nodes.
    *
    * @param done gets the answers of those that gave one, on a loop of the node
    */
   void flushes(boolean stops, Consumer<SortedMap<NodeName, OfNode>> done);
 
   /**
-   * Reads the keyspaces with every acknowledged change, also one that this node has missed. Before
-   * the cluster version allows that, gives this node's.
+   * Reads the keyspaces with every acknowledged change, also one that this node has missed.
    *
    * @param done called on a loop of the node; with null if fewer than half of the members answer
    */

@@ -43,9 +43,6 @@ public interface UsageView {
   /** Sets the function that answers {@link #askClients} here. It must not block. */
   void serveClients(UnaryOperator<byte[]> answerer);
 
-  /**
-   * As {@link #askSubscriptions}, once {@link io.cartwheel.cluster.format.Feature#CLIENT_CENSUS} is
-   * active. A node can get the question twice.
-   */
+  /** As {@link #askSubscriptions}. A node can get the question twice. */
   void askClients(byte[] question, Consumer<@Nullable List<byte[]>> done);
 }

@@ -45,7 +45,7 @@ public final class ExchangeMessages {
    * Lists all entries that the sender holds from one place (inclusive) up to another (exclusive),
    * with their versions.
    *
-   * @param full whether the sender has lost its disk, and so asks for dead rows too
+   * @param full whether dead rows are wanted too, as they are by another site
    */
   public record CompareRows(
       long id,

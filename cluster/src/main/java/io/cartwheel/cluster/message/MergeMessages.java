@@ -186,10 +186,7 @@ public final class MergeMessages {
     }
   }
 
-  /**
-   * Asks to bring all that the receiver has stored to its disk; before cluster version 8, only that
-   * of the partition.
-   */
+  /** Asks to bring all that the receiver has stored to its disk. */
   public record Sync(long id, int partition, long epoch) implements Request {}
 
   /** It is on the disk. */

@@ -34,8 +34,8 @@ public final class OrderMessages {
    * The coordinator holds the place. It is repeated until a {@link Release} comes.
    *
    * @param isFirst whether all earlier publications of these keys have arrived
-   * @param announced the indices of the request's expired keys whose event is out; empty before
-   *     cluster version 7, and on a detour
+   * @param announced the indices of the request's expired keys whose event is out; empty on a
+   *     detour
    */
   public record Placed(RequestId ticket, boolean isFirst, List<Integer> announced)
       implements Message.AboutPublication {

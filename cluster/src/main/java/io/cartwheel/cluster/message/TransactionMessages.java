@@ -277,8 +277,7 @@ public final class TransactionMessages {
   /**
    * @param index of the share in its commit record
    * @param epoch of its partition's entry at the executor
-   * @param offset where it begins in the record's chunk, so that other shares need not be decoded;
-   *     0 before cluster version 8
+   * @param offset where it begins in the record's chunk, so that other shares need not be decoded
    */
   public record OwnedShare(int index, long epoch, int offset) {}
 

@@ -1,7 +1,6 @@
 package io.cartwheel.cluster.node;
 
 import io.cartwheel.cluster.antientropy.RepairView;
-import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.handoff.HintsView;
 import io.cartwheel.cluster.inspect.ConflictsView;
 import io.cartwheel.cluster.inspect.FlushesView;
@@ -169,10 +168,5 @@ public interface RingView {
    * @param reachable false while it is silent, until its lease ends
    * @param newestVersion the newest cluster version that its release supports
    */
-  record Gateway(Member member, boolean reachable, int newestVersion, Load load) {
-    /** Whether its release has the feature, which need not be active yet. */
-    public boolean supports(Feature feature) {
-      return feature.isActiveAt(newestVersion);
-    }
-  }
+  record Gateway(Member member, boolean reachable, int newestVersion, Load load) {}
 }

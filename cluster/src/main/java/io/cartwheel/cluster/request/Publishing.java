@@ -6,8 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A result of a write or a transaction that can have messages to publish. The cluster publishes
- * them in the order of the changes to each key, and answers with a {@link Receipt}. If the result
- * comes back without one, as it does before cluster version 5, the front end has to publish them.
+ * them in the order of the changes to each key, and answers with a {@link Receipt}.
  *
  * @param <R> the type of the request's results
  */

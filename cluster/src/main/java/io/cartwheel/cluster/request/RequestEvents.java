@@ -4,7 +4,6 @@ import io.cartwheel.cluster.collection.BlockingQueues;
 import io.cartwheel.cluster.ring.EntryId;
 import java.util.List;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Observes the requests that one shard coordinates, for messages, keyspace notifications, client
@@ -16,11 +15,8 @@ public interface RequestEvents {
    */
   boolean areWanted();
 
-  /**
-   * A name for the messages of a result, which may go unused; null if the front end has to publish
-   * them.
-   */
-  @Nullable Receipt newReceipt();
+  /** A name for the messages of a result, which may go unused. */
+  Receipt newReceipt();
 
   /** As {@link ClusterBus.Listener#isBacklogFull}. */
   boolean isBacklogFull();

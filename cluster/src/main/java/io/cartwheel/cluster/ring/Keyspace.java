@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param conflicts what readers see of concurrent writes
  * @param defaultTtlMillis time to live of a value that is set without one, 0 for none
  * @param fsync when a write is on the disk
- * @param options the settings that need cluster version 2
+ * @param options the settings that travel as names and texts
  * @param joint the two keyspaces that its quorums satisfy during a change; else null
  */
 public record Keyspace(

@@ -63,9 +63,7 @@ public record KeyspaceChange(
     return isUnderWay() && epoch == 1 && from.hasOptions();
   }
 
-  /**
-   * The keyspaces of files as far as cluster version 1 has them; their options follow as a change.
-   */
+  /** The keyspaces of files without their options, which follow as a change. */
   public static KeyspaceChange initial(Keyspaces configured) {
     Keyspaces first = configured.withoutOptions();
     return new KeyspaceChange(0, first, first, Step.DONE, false, true);

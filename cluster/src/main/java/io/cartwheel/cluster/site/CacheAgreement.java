@@ -71,7 +71,7 @@ final class CacheAgreement {
         .toList();
   }
 
-  /** For a report. Release 1.1.0 compares these lists as text, so their form is fixed. */
+  /** For a report. Other sites parse these texts, so their form is fixed. */
   static List<String> describe(Keyspaces keyspaces) {
     List<Keyspace> caches = keyspaces.all().stream().filter(Keyspace::isCache).toList();
     return keyspaces.all().stream()

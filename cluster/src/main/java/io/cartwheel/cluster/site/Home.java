@@ -18,7 +18,7 @@ import java.util.Arrays;
 record Home(int database, String prefix, long time, long siteId, long nextSiteId) {
   static final String PREFIX = "sites/home/";
 
-  /** No cluster has this id. From cluster version 3 on. */
+  /** No cluster has this id. */
   static final long ALL_SITES = 0;
 
   boolean isFirst() {

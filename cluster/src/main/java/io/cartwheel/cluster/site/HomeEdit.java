@@ -158,7 +158,7 @@ record HomeEdit(
         (level, isGoverned) -> isGoverned ? level : Consistency.EVENTUAL);
   }
 
-  /** At cluster version 2, only this site can be made to hand over. */
+  /** Until all sites announce their profiles, only this site can be made to hand over. */
   private List<Change> fromAllSites(Site next) {
     return put(directory.isAnnouncing() ? Home.ALL_SITES : directory.ownId(), next.id());
   }

@@ -20,13 +20,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a site records about itself in the system database, from cluster version 3 on. Unlike a
- * report, it outlasts cuts and restarts.
+ * What a site records about itself in the system database. Unlike a report, it outlasts cuts and
+ * restarts.
  *
  * @param evictable the keys on whose eviction it has last found all sites to agree
  * @param releasedHomes the times of the first homes that have all its writes
  * @param watermarks of its feeds, by the id of the other site; a few seconds behind
- * @param flushes stored last, and only if some keys are kept, which needs cluster version 4
+ * @param flushes stored last, and only if some keys are kept
  */
 record SiteProfile(
     PrefixMap<Keyspace.Conflicts> conflicts,

@@ -1,7 +1,6 @@
 package io.cartwheel.cluster.transport;
 
 import io.cartwheel.cluster.environment.Clock;
-import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.MergeAll;
 import io.cartwheel.cluster.message.MergeMessages;
 import io.cartwheel.cluster.message.Message;
@@ -50,7 +49,6 @@ final class Link implements Lane.Owner {
   private final ClusterIdentity identity;
   private final long process;
   private final int clusterVersion;
-  private final int newestVersion;
   private final long number;
   private final Lane[] lanes;
   private final Listener listener;
@@ -70,7 +68,6 @@ final class Link implements Lane.Owner {
     this.identity = card.identity();
     this.process = card.process();
     this.clusterVersion = card.versions().stored().active();
-    this.newestVersion = card.versions().supported().newest();
     this.number = number;
     this.lanes = new Lane[lanes];
     this.listener = listener;
@@ -228,10 +225,5 @@ final class Link implements Lane.Owner {
   @Override
   public void onLaneLost(String reason) {
     listener.onLost(this, reason);
-  }
-
-  /** Whether the peer's release has the feature, which need not be active yet. */
-  boolean supports(Feature feature) {
-    return feature.isActiveAt(newestVersion);
   }
 }

@@ -65,9 +65,8 @@ class LeafRangesTest {
     BitSet all = new BitSet();
     all.set(0, HashTree.LEAVES);
 
-    assertEquals(List.of(LeafRanges.whole(7, 8)), LeafRanges.of(all, 0, 7, 8));
-    assertEquals(0, LeafRanges.whole(7, 8).to());
-    assertEquals(new LeafRanges.Range(0, 0), LeafRanges.whole(0, 1));
+    assertEquals(List.of(new LeafRanges.Range(7L << 61, 0)), LeafRanges.of(all, 0, 7, 8));
+    assertEquals(List.of(new LeafRanges.Range(0, 0)), LeafRanges.of(all, 0, 0, 1));
   }
 
   @Test

@@ -125,7 +125,6 @@ final class ModelWorld implements MillisClock {
             Integer.MAX_VALUE,
             DataFormat.SUPPORTED.newest(),
             ExecutionContext.Coordinator.NO_SITE,
-            DataFormat.SUPPORTED.newest(),
             completeness);
     return new Draft(
         replicas[node],

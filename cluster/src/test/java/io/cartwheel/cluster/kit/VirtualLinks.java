@@ -6,7 +6,6 @@ import io.cartwheel.cluster.environment.EventLoop.Phase;
 import io.cartwheel.cluster.format.NodeVersions;
 import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.MessageCodec;
 import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
@@ -264,9 +263,6 @@ final class VirtualLinks implements Network.Links {
     }
     if (!home(shard).inLoop()) {
       throw new IllegalStateException("send outside the loop of shard " + shard);
-    }
-    if (!MessageCodec.canWrite(message, gate.versions().stored())) {
-      throw new AssertionError(message + " is sent at " + gate.versions());
     }
     VirtualLinks target = peers.get(to);
     Load load = load(link, message);

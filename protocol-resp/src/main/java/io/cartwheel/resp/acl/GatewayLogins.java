@@ -26,7 +26,7 @@ public final class GatewayLogins {
   private final UserStore store;
   private final Supplier<AclSettings> settings;
 
-  /** Empty until the cluster version lets members send them. */
+  /** Empty until a member has sent them. */
   private volatile List<Logins> members = List.of();
 
   private boolean wasExposed;

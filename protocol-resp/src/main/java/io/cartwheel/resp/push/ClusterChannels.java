@@ -2,7 +2,6 @@ package io.cartwheel.resp.push;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.inspect.UsageView;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
@@ -103,11 +102,10 @@ public final class ClusterChannels {
    * Counts the subscribers that a message would reach. A node that does not answer in time has
    * none, because the script that asks holds locks, and PUBLISH has no error for it.
    */
-  public void countReceivers(
-      Channels.Kind kind, String channel, int clusterVersion, Consumer<Long> done) {
+  public void countReceivers(Channels.Kind kind, String channel, Consumer<Long> done) {
     ByteWriter question =
         question(false, kind).writeList(List.of(channel), ClusterChannels::writeName);
-    if (kind == Channels.Kind.CHANNEL && Feature.RECEIVER_COUNTS.isActiveAt(clusterVersion)) {
+    if (kind == Channels.Kind.CHANNEL) {
       question.writeBoolean(true);
     }
     cluster.pollSubscriptions(

@@ -176,6 +176,13 @@ public final class Console implements Services {
     return spec.plan(new ConsoleCall(argv, spec));
   }
 
+  /** The call of a {@link #line}, which is not planned or run. */
+  public Call call(String line) {
+    byte[][] argv =
+        Stream.of(line.split(" ")).map(word -> word.getBytes(ISO_8859_1)).toArray(byte[][]::new);
+    return new ConsoleCall(argv, commands.resolve(argv));
+  }
+
   /** The token in the array that GET key CONTEXT answers. */
   public String token(String key) {
     Reply.Array array =

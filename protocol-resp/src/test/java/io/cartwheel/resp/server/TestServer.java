@@ -54,8 +54,7 @@ final class TestServer implements AutoCloseable {
   final FakeConfig config = new FakeConfig();
   final FakeProcess process = new FakeProcess();
   final MetricRegistry metrics = new MetricRegistry();
-  final InMemoryCoordinator coordinator =
-      new InMemoryCoordinator(Commands.forNode(new PooledThreads()).updates());
+  final InMemoryCoordinator coordinator = new InMemoryCoordinator(catalogue().updates());
   final PartlyFailing faults = new PartlyFailing(coordinator);
   final FixedRing ring = new FixedRing(3, InMemoryCoordinator.PARTITIONS);
   final AtomicReference<Throwable> broken = new AtomicReference<>();
@@ -125,8 +124,17 @@ final class TestServer implements AutoCloseable {
     return Io.named(System.getProperty("cartwheel.io", "auto"));
   }
 
+  /** VERSION asks for the cluster version, as a command does that needs a feature. */
+  private static Commands.Catalogue catalogue() {
+    CommandSpec version =
+        CommandSpec.command("version", 1)
+            .build("", Handler.local(call -> Reply.integer(call.clusterVersion())));
+    return Commands.forNode(
+        new PooledThreads(), () -> ServerFacts.DEFAULT_REDIS_VERSION, List.of(version));
+  }
+
   private List<CommandSpec> commands(CommandTable table) {
-    List<CommandSpec> all = new ArrayList<>(Commands.table().all());
+    List<CommandSpec> all = new ArrayList<>(catalogue().table().all());
     all.add(holding(CommandSpec.command("hold", 2).flags("write").key("RW")));
     all.add(holding(CommandSpec.command("holdmany", -2).flags("write").keys(1, -1, 1, "RW")));
     all.add(holding(CommandSpec.command("peek", 2).flags("readonly").key("RO")));

@@ -3,9 +3,6 @@ package io.cartwheel.resp.simulate;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cartwheel.cluster.format.DataFormat;
-import io.cartwheel.cluster.format.VersionRange;
-import io.cartwheel.cluster.membership.stored.Build;
 import io.cartwheel.cluster.ring.MemberState.Status;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -124,12 +121,9 @@ class AutoJoinTest extends ScalingFixture {
   }
 
   @Test
-  void duringAnUpgrade_theUpgradedMemberAdmits_andTheOthersTakeItsLeaves() {
+  void oneMemberWithAutoJoinAdmits_andTheOthersTakeItsLeaves() {
     prepareSix(1, 3, true);
-    for (SimulatedNode earlier : range(0, 2)) {
-      earlier.autoJoins = false;
-      earlier.build = new Build(new VersionRange(1, DataFormat.SUPPORTED.newest() - 1), v -> true);
-    }
+    range(0, 2).forEach(other -> other.autoJoins = false);
     startNodes(0, 3);
     awaitMembers(0, 3);
     writeKeys();

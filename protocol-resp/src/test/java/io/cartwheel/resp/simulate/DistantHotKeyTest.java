@@ -3,7 +3,6 @@ package io.cartwheel.resp.simulate;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.message.ReservationMessages.KeepRank;
 import io.cartwheel.cluster.ring.Consistency;
@@ -38,7 +37,6 @@ class DistantHotKeyTest extends GatewayFixture {
   private final Random random = new Random(1);
   private final List<Client> clients = new ArrayList<>();
   private int delayMillis;
-  private boolean hasOlderMember;
   private String rankLosingAddress = "";
 
   /** Repeats a command, after a random pause. */
@@ -75,9 +73,6 @@ class DistantHotKeyTest extends GatewayFixture {
   private void startMachines(int millisApart, Consistency level) {
     delayMillis = millisApart;
     prepare(3);
-    if (hasOlderMember) {
-      keepInactive(Feature.REQUEST_RANKS);
-    }
     Map<String, String> machines = new HashMap<>();
     for (SimulatedNode member : simulation.nodes) {
       member.makeQuiet();
@@ -193,22 +188,6 @@ class DistantHotKeyTest extends GatewayFixture {
     run(2 * RUN_MILLIS);
 
     clients.forEach(client -> assertTrue(client.answers > 1, client.command.get()));
-  }
-
-  @Test
-  void besideAnOlderMember_noRankIsSent_andReadersAreServedOnceTheWritersStop() {
-    hasOlderMember = true;
-    startMachines(20, Consistency.TRANSACTIONAL);
-    addWritersOfLargeHash();
-    List<Client> writers = List.copyOf(clients);
-    addAtEach(simulation.gateways.all, 50, () -> "HGET big f1");
-    simulation.observe((from, to, message, arrives) -> assertFalse(message instanceof KeepRank));
-
-    run(2_000);
-    clients.removeAll(writers);
-    run(2_000);
-
-    clients.forEach(reader -> assertTrue(reader.answers > 1));
   }
 
   @Test

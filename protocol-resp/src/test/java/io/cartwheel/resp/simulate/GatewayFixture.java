@@ -3,9 +3,6 @@ package io.cartwheel.resp.simulate;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cartwheel.cluster.format.Feature;
-import io.cartwheel.cluster.format.VersionRange;
-import io.cartwheel.cluster.membership.stored.Build;
 import io.cartwheel.cluster.node.NodeProbe;
 import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.ring.Consistency;
@@ -38,11 +35,6 @@ abstract class GatewayFixture {
 
   void prepare(int members) {
     simulation = Simulation.prepare(new Setup(1, members, 2, Set.of(), true), directory);
-  }
-
-  /** After {@link #prepare}: the first member runs a release from before this feature. */
-  void keepInactive(Feature feature) {
-    member(0).build = new Build(new VersionRange(1, feature.version() - 1), version -> true);
   }
 
   void start(int members, Consistency level) {

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.message.SiteMessages.AwaitSites;
 import io.cartwheel.cluster.ring.Consistency;
@@ -118,17 +117,6 @@ class GatewaySiteWaitTest extends GatewayFixture {
           .expect("AUTH reader pw", "+OK")
           .expect("RING SITE WAIT 1 0", "-NOPERM");
     }
-  }
-
-  @Test
-  void besideAnOlderMember_waitIsRefused() {
-    prepare(3);
-    keepInactive(Feature.GATEWAY_SITE_WAIT);
-    simulation.startAt(Consistency.TRANSACTIONAL);
-
-    String reply = at(startGateway()).send("RING SITE WAIT 1 0").reply();
-
-    assertTrue(reply.startsWith("-") && reply.contains("version 8"), reply);
   }
 
   @Test

@@ -29,11 +29,6 @@ final class JsonWorkload implements Workload {
     this.simulation = simulation;
     this.key = simulation.setup.key("json", "log");
     this.otherKey = simulation.setup.key("json", "last");
-    simulation.await(
-        "cluster version 2",
-        () ->
-            simulation.nodes.stream()
-                .allMatch(node -> node.process().node().ring().admin().upgrade().active() >= 2));
     simulation.query("JSON.SET", key, "$", "{\"ids\":[]}");
     simulation.clients.add(2, this::append);
   }

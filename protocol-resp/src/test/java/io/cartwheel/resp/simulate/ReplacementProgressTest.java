@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.message.StreamMessages.FetchPage;
 import java.util.List;
@@ -21,13 +20,9 @@ class ReplacementProgressTest extends GatewayFixture {
 
   private SimulatedNode gateway;
   private boolean arePagesLost = true;
-  private boolean hasOlderMember;
 
   private void startWithADeadMember(int founders, int waiting) {
     prepare(founders + waiting);
-    if (hasOlderMember) {
-      keepInactive(Feature.HEARTBEAT_HOLDINGS);
-    }
     simulation.nodes.forEach(node -> node.founders = founders);
     simulation.nodes.subList(0, founders).forEach(SimulatedNode::start);
     pass(2_000);
@@ -98,18 +93,6 @@ class ReplacementProgressTest extends GatewayFixture {
     assertTrue(transfers().matches("(?s).*fetching=n3 .* reachable=no.*"), transfers());
 
     resume.run();
-    assertRefillEnds();
-  }
-
-  /** Older heartbeats tell only whether a member is fetching anything. */
-  @Test
-  void replacementBesideAnOlderMember_isUnfinishedOnceItHasReported() {
-    hasOlderMember = true;
-    replaceMember();
-    pass(1_000);
-
-    assertRefillGoesOn(1_000);
-
     assertRefillEnds();
   }
 

@@ -3,8 +3,6 @@ package io.cartwheel.resp.simulate;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cartwheel.cluster.format.VersionRange;
-import io.cartwheel.cluster.membership.stored.Build;
 import io.cartwheel.cluster.ring.Consistency;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -108,16 +106,6 @@ class ScriptPublishTest extends GatewayFixture {
       pass(3_000);
     }
     client.expect("GET k", "$1 4");
-  }
-
-  @Test
-  void beforeTheFinalization_channelsCountButPatternsDoNot() {
-    prepare(3);
-    member(1).build = new Build(new VersionRange(1, 7), version -> true);
-    simulation.startAt(Consistency.TRANSACTIONAL);
-    at(member(1)).expect("SUBSCRIBE news", "*3").expect("PSUBSCRIBE n*", "*3");
-
-    at(member(0)).expect(eval(COUNTING), ":1");
   }
 
   /** The round trips of a script that also writes, once it is cached and its key exists. */

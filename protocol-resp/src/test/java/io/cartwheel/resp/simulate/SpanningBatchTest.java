@@ -4,10 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.message.TransactionMessages.StoreRecord;
-import io.cartwheel.cluster.ring.Consistency;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -150,20 +148,6 @@ class SpanningBatchTest extends GatewayFixture {
     assertEquals(1, gateway.count("transaction.spanning-batches"));
     // One script's keys have the same owners, so it keeps its two round trips.
     assertEquals(KEYS.size() - 1, gateway.count("transaction.shared-on-several-keys"));
-  }
-
-  /** An older cluster could not leave the keys of a late owner behind. */
-  @Test
-  void beforeKeysComeWithTheirLocks_nothingSpans() {
-    prepare(MEMBERS);
-    keepInactive(Feature.LOCK_AND_FETCH);
-    simulation.startSteadyAt(Consistency.TRANSACTIONAL);
-    gateway = startGateway();
-    pass(1_000);
-
-    assertAll(":1", transfer());
-
-    assertEquals(0, gateway.count("transaction.spanning-batches"));
   }
 
   @Test

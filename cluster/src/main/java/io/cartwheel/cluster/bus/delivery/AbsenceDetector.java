@@ -10,7 +10,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Tells a gateway that it has returned from a long absence. The members may not report its gap
- * then: they may have restarted, and those of release 1.5.0 forget it.
+ * then: they may have restarted.
  *
  * <p>Only the wall clock counts a suspension of the machine, and it cannot tell one from a step.
  * But a gateway's links end with its leases, so an absence also needs all links to be new. For one

@@ -2,7 +2,6 @@ package io.cartwheel.cluster.coordinate.operation;
 
 import static io.cartwheel.cluster.coordinate.operation.CoordinatorSettings.NANOS_PER_MILLI;
 
-import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.ReservationMessages.KeepRank;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
@@ -71,7 +70,7 @@ public final class RequestRank {
   /** The request has been sent back from a lock, and is about to ask again. */
   public void keep() {
     Owners owners = shard.ring().ownersOf(keys.get(0));
-    if (!shard.ring().isActive(Feature.REQUEST_RANKS) || missesLink(owners)) {
+    if (missesLink(owners)) {
       return;
     }
     long now = shard.time().nanos();

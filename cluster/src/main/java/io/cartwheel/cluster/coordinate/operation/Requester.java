@@ -66,10 +66,10 @@ public abstract class Requester<R> {
   /** Puts a receipt into a result that has messages; returns null if it stays as it is. */
   public final Publication.@Nullable Messages takeMessages(RequestEvents events) {
     List<ChannelMessage> messages = Publishing.messagesOf(result);
-    Receipt receipt = messages.isEmpty() ? null : events.newReceipt();
-    if (receipt == null) {
+    if (messages.isEmpty()) {
       return null;
     }
+    Receipt receipt = events.newReceipt();
     result = Publishing.withReceipt(result(), receipt);
     return new Publication.Messages(receipt, messages);
   }

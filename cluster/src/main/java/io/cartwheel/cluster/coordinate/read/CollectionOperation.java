@@ -74,7 +74,6 @@ public abstract class CollectionOperation<T extends PendingRequest> extends Oper
             maxBytes,
             shard.ring().clusterVersion(),
             shard.ring().sites().ownNumber(),
-            shard.ring().sharedVersion(),
             shard.ring().completeness(),
             shard.settings().blocks(),
             shard.thresholds());

@@ -180,7 +180,6 @@ public final class GatewayReads {
         ByteBudget.SMALL_BYTES,
         ring.clusterVersion(),
         ring.sites().ownNumber(),
-        ring.sharedVersion(),
         ring.completeness(),
         shard.settings().blocks(),
         shard.thresholds());

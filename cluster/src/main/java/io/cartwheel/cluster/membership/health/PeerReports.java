@@ -175,7 +175,7 @@ public final class PeerReports {
     return heartbeat == null ? Intake.NONE : heartbeat.intake();
   }
 
-  /** Before cluster version 8, a peer only tells whether it is fetching anything. */
+  /** A peer without holdings only tells whether it is fetching anything. */
   boolean hasFetched(NodeName peer, int partition) {
     Heartbeat heartbeat = last.get(peer);
     if (heartbeat == null) {
@@ -193,7 +193,7 @@ public final class PeerReports {
     return holdings != null && holdings.hasFullHints();
   }
 
-  /** As {@link HeldForOthers#soleTarget}; null before cluster version 8. */
+  /** As {@link HeldForOthers#soleTarget}. */
   public @Nullable NodeName soleHintTargetOf(NodeName peer) {
     Heartbeat heartbeat = last.get(peer);
     Holdings holdings = heartbeat == null ? null : heartbeat.holdings();

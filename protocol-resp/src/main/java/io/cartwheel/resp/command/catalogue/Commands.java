@@ -28,6 +28,7 @@ import io.cartwheel.resp.command.update.Updates;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Everything that this server understands, collected from the groups of commands. */
 public final class Commands {
@@ -51,12 +52,18 @@ public final class Commands {
    * @param redisVersion what the scripts that run at this node are told, also those of other nodes
    */
   public static Catalogue forNode(ScriptThreads threads, Supplier<String> redisVersion) {
+    return forNode(threads, redisVersion, List.of());
+  }
+
+  /** The same with further commands, which scripts can call too. */
+  public static Catalogue forNode(
+      ScriptThreads threads, Supplier<String> redisVersion, List<CommandSpec> further) {
     List<Opcode> opcodes = opcodes();
     CommandTable table =
         new CommandTable(unfinished -> {
           ScriptCommands scripts = new ScriptCommands(unfinished, threads, redisVersion);
           opcodes.addAll(scripts.opcodes());
-          return specs(unfinished, scripts);
+          return Stream.concat(specs(unfinished, scripts).stream(), further.stream()).toList();
         });
     opcodes.addAll(CollectionCommand.opcodes(table.all()));
     return new Catalogue(table, new Updates(opcodes));

@@ -1,7 +1,6 @@
 package io.cartwheel.resp.command.collection;
 
 import io.cartwheel.cluster.collection.BlockingQueues;
-import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.request.SingleStep;
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Key;
@@ -29,7 +28,7 @@ final class AttemptUpdates {
   final Demand demand;
   final boolean isAcrossSlots;
 
-  /** Whether attempts on single slots may be probes at any level; old coordinators know none. */
+  /** Whether attempts on single slots may be probes at any level. */
   final boolean canScout;
 
   /** The highest among all keys when the command arrived. */
@@ -53,7 +52,7 @@ final class AttemptUpdates {
     this.parser = parser;
     this.demand = Objects.requireNonNull(command.action().demand());
     this.isAcrossSlots = !SingleStep.shareCoordinator(keys);
-    this.canScout = isAcrossSlots && !isMove() && Feature.PEEK.isActiveAt(call.clusterVersion());
+    this.canScout = isAcrossSlots && !isMove();
     this.level = call.services().coordinator().consistencyOf(keys);
   }
 

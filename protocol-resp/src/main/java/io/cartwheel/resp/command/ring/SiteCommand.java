@@ -1,6 +1,5 @@
 package io.cartwheel.resp.command.ring;
 
-import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.ring.ClusterIdentity;
@@ -14,7 +13,6 @@ import io.cartwheel.cluster.site.SiteWait;
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
-import io.cartwheel.resp.command.FeatureGate;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
@@ -164,9 +162,6 @@ final class SiteCommand {
 
   private static Plan await(Call call, SiteWait wait) throws ReplyException {
     require(call.argc() == 5);
-    if (call.services().ring().isGateway()) {
-      FeatureGate.require(Feature.GATEWAY_SITE_WAIT, call);
-    }
     int count =
         (int)
             Math.min(

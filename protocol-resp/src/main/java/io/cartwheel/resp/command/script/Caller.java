@@ -1,24 +1,16 @@
 package io.cartwheel.resp.command.script;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
-import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.ring.Database;
-import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
+import io.cartwheel.cluster.version.MalformedException;
 import io.cartwheel.resp.acl.Account;
 import io.cartwheel.resp.acl.Denial;
 import io.cartwheel.resp.acl.Denial.Context;
 import io.cartwheel.resp.acl.Permissions;
-import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.Databases;
 import io.cartwheel.resp.command.EncodingLimits;
-import io.cartwheel.resp.push.Channels;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -32,8 +24,6 @@ import org.jspecify.annotations.Nullable;
  * @param permissions of the client's user when the script began
  * @param denials logs a denial and returns its error; null away from the client's node
  * @param trace as {@link Call#newScriptListener}
- * @param subscribers at that node, of those of the script's keys that name a channel with any. Only
- *     a coordinator of release 1.6.0 or earlier reads them, as the reply of PUBLISH
  */
 record Caller(
     int protocolVersion,
@@ -45,8 +35,7 @@ record Caller(
     EncodingLimits limits,
     Permissions permissions,
     @Nullable Function<Denial, String> denials,
-    Call.@Nullable ScriptListener trace,
-    Map<ScriptChannel, Integer> subscribers) {
+    Call.@Nullable ScriptListener trace) {
   static Caller of(Call call) {
     Account account = call.account();
     return new Caller(
@@ -62,25 +51,7 @@ record Caller(
           call.services().acl().onDenied(denial, Context.LUA, account, call.client());
           return denial.errorInScript(account.name());
         },
-        call.newScriptListener(),
-        Feature.RECEIVER_COUNTS.isActiveAt(call.clusterVersion())
-            ? Map.of()
-            : subscribersOfKeys(call));
-  }
-
-  private static Map<ScriptChannel, Integer> subscribersOfKeys(Call call) {
-    Channels channels = call.services().switchboard().channels();
-    Map<ScriptChannel, Integer> subscribers = new LinkedHashMap<>();
-    for (Key key : call.keys()) {
-      String name = Args.text(key.bytes());
-      for (Channels.Kind kind : List.of(Channels.Kind.CHANNEL, Channels.Kind.SHARD)) {
-        int count = channels.count(kind, name);
-        if (count > 0) {
-          subscribers.put(new ScriptChannel(name, kind == Channels.Kind.SHARD), count);
-        }
-      }
-    }
-    return subscribers;
+        call.newScriptListener());
   }
 
   /** At another node the script ends here, and runs again at the client's, which has the log. */
@@ -92,17 +63,11 @@ record Caller(
   }
 
   long sizeBytes() {
-    return 109
-        + (permissions.isAll() ? 0 : permissions.encoded().length)
-        + subscribers.keySet().stream().mapToLong(channel -> 9L + channel.name().length()).sum();
+    return 109 + (permissions.isAll() ? 0 : permissions.encoded().length);
   }
 
   void write(ByteWriter out) {
-    out.writeInt(subscribers.size());
-    subscribers.forEach((channel, count) ->
-        out.writeBytes(channel.name().getBytes(ISO_8859_1))
-            .writeBoolean(channel.isSharded())
-            .writeInt(count));
+    out.writeInt(0); // The layout begins with the size of a list that is always empty.
     out.writeByte(protocolVersion)
         .writeVarint(database)
         .writeVarint(databases.count())
@@ -118,9 +83,8 @@ record Caller(
   }
 
   static Caller read(ByteReader in) {
-    Map<ScriptChannel, Integer> subscribers = new LinkedHashMap<>();
-    for (int left = in.readSize(); left > 0; left--) {
-      subscribers.put(new ScriptChannel(Args.text(in.readBytes()), in.readBoolean()), in.readInt());
+    if (in.readInt() != 0) {
+      throw new MalformedException("a script's call with subscribers");
     }
     return new Caller(
         in.readByte(),
@@ -132,7 +96,6 @@ record Caller(
         EncodingLimits.of(setting -> in.readLong()),
         in.readBoolean() ? Permissions.ALL : Permissions.read(in),
         null,
-        null,
-        subscribers);
+        null);
   }
 }

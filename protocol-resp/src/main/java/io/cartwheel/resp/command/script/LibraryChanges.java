@@ -60,7 +60,7 @@ final class LibraryChanges {
     boolean isRepeatable = call.databases().isClusterPort();
     boolean replaces = call.argc() > 3;
     return onScriptThread(done -> {
-      Library library = LibraryLoader.load(engine, call.arg(call.argc() - 1), call);
+      Library library = LibraryLoader.load(engine, call.arg(call.argc() - 1));
       FunctionStore.Edit edit =
           libraries -> {
             if (!replaces && isInTheWay(libraries, library, isRepeatable)) {
@@ -113,7 +113,7 @@ final class LibraryChanges {
     Map<String, Library> libraries = new LinkedHashMap<>();
     long bytes = 0;
     for (byte[] code : codes) {
-      Library library = LibraryLoader.load(engine, code, call);
+      Library library = LibraryLoader.load(engine, code);
       if (libraries.put(library.name(), library) != null) {
         throw refusal("Library '" + library.name() + "' already exists");
       }

@@ -44,13 +44,10 @@ final class ScriptRecorder {
   private final @Nullable AccessedKeys accessed;
   private long commandBegunNanos;
 
-  /**
-   * @param wanted null if nobody asks for the report
-   */
-  ScriptRecorder(@Nullable Reporting wanted, LongSupplier clockNanos) {
+  ScriptRecorder(Reporting wanted, LongSupplier clockNanos) {
     this.clockNanos = clockNanos;
-    this.slowMicros = wanted == null ? Long.MAX_VALUE : wanted.slowMicros();
-    this.accessed = wanted != null && wanted.wantsKeys() ? new AccessedKeys() : null;
+    this.slowMicros = wanted.slowMicros();
+    this.accessed = wanted.wantsKeys() ? new AccessedKeys() : null;
     this.begunNanos = clockNanos.getAsLong();
   }
 

@@ -81,7 +81,7 @@ final class ShortPath implements ScriptKeys, Meter.Supervisor {
     int version =
         keys.size() == 0 ? 0 : keys.drafts().get(0).execution().coordinator().clusterVersion();
     // A new coordinator may still be activating the version that the client's node has waited for.
-    if (version <= DataFormat.SUPPORTED.oldest()) {
+    if (version < DataFormat.OLDEST_SERVED) {
       throw new Exceeded();
     }
     return version;

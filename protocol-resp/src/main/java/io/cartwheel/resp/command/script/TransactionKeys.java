@@ -124,7 +124,7 @@ final class TransactionKeys implements ScriptKeys {
    */
   @Override
   public int clusterVersion() {
-    if (call.clusterVersion() <= DataFormat.SUPPORTED.oldest()) {
+    if (call.clusterVersion() < DataFormat.OLDEST_SERVED) {
       String starting = FeatureGate.startingReason(call.services().ring());
       if (starting != null) {
         throw new Halt(Failures.notReady(starting).text());
@@ -244,9 +244,7 @@ final class TransactionKeys implements ScriptKeys {
       onCommand.run();
       Channels.Kind kind = channel.isSharded() ? Channels.Kind.SHARD : Channels.Kind.CHANNEL;
       ClusterChannels cluster = call.services().clusterChannels();
-      int version = call.clusterVersion();
-      count =
-          threads.<Long>await(done -> cluster.countReceivers(kind, channel.name(), version, done));
+      count = threads.<Long>await(done -> cluster.countReceivers(kind, channel.name(), done));
       receivers.put(channel, count);
     }
     return count;

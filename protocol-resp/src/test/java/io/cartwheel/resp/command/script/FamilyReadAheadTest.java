@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.ring.Key;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiConsumer;
@@ -15,8 +14,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class FamilyReadAheadTest {
-  private static final Caller CALLER =
-      new Caller(2, 0, null, 0, 0, 0, null, null, null, null, Map.of());
+  private static final Caller CALLER = new Caller(2, 0, null, 0, 0, 0, null, null, null, null);
 
   private final KeyFamilies memory = new KeyFamilies();
 

@@ -10,7 +10,6 @@ import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.read.CollectionOperation;
 import io.cartwheel.cluster.coordinate.write.PendingWrite;
 import io.cartwheel.cluster.coordinate.write.replicate.Mutation;
-import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.ForwardMessages.Forwarded.Outcome;
 import io.cartwheel.cluster.message.ForwardMessages.Write;
 import io.cartwheel.cluster.message.KeyedRow;
@@ -20,7 +19,6 @@ import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.version.Lifetimes;
 import io.cartwheel.cluster.version.RequestId;
-import io.cartwheel.cluster.version.RowNews;
 import io.cartwheel.cluster.version.Sibling;
 import java.util.ArrayList;
 import java.util.List;
@@ -241,10 +239,7 @@ final class CollectionExecutor extends CollectionOperation<PendingWrite> {
     operation.finish();
   }
 
-  /** An older release refuses a stream's counters while its disk is low. */
-  private boolean takesSpace(Draft.Made one) {
-    return shard.ring().isActive(Feature.REMOVALS_ON_LOW_DISKS)
-        ? DiskNeeds.addsData(one.id(), one.after().row(), one.before().row())
-        : RowNews.hasValueBeside(one.after().row(), one.before().row());
+  private static boolean takesSpace(Draft.Made one) {
+    return DiskNeeds.addsData(one.id(), one.after().row(), one.before().row());
   }
 }

@@ -73,10 +73,10 @@ public final class Member<R> {
   /** Puts a receipt into a result that has messages; returns null if it stays as it is. */
   public Publication.@Nullable Messages takeMessages(RequestEvents events) {
     List<ChannelMessage> messages = Publishing.messagesOf(result);
-    Receipt receipt = isAnswered || messages.isEmpty() ? null : events.newReceipt();
-    if (receipt == null) {
+    if (isAnswered || messages.isEmpty()) {
       return null;
     }
+    Receipt receipt = events.newReceipt();
     result = Publishing.withReceipt(Objects.requireNonNull(result), receipt);
     return new Publication.Messages(receipt, messages);
   }

@@ -11,7 +11,6 @@ import io.cartwheel.cluster.coordinate.transaction.execute.context.Turns;
 import io.cartwheel.cluster.coordinate.transaction.execute.workspace.FetchedBlocks;
 import io.cartwheel.cluster.coordinate.transaction.execute.workspace.Workspace;
 import io.cartwheel.cluster.coordinate.transaction.execute.workspace.WorkspaceKey;
-import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.BlockMessages.BlocksRead;
 import io.cartwheel.cluster.message.ForwardMessages.Forwarded.Outcome;
 import io.cartwheel.cluster.message.Message;
@@ -309,7 +308,7 @@ final class KeyRequests {
       long epoch = route.owners().epoch();
       int copies = route.keyspace().n();
       long maxValueBytes = workspace.maxValueBytes(entry);
-      if (maxValueBytes < Integer.MAX_VALUE && shard.ring().isActive(Feature.LOCK_WITHOUT_VALUE)) {
+      if (maxValueBytes < Integer.MAX_VALUE) {
         Lock lock = new Lock(id, route.partition(), epoch, key, scope.attempt(), copies, false);
         return new LockWithoutValue(lock, locksQuorum(), (int) maxValueBytes);
       }

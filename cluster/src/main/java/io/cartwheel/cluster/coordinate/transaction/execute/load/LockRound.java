@@ -5,7 +5,6 @@ import io.cartwheel.cluster.coordinate.operation.Deadline;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.transaction.execute.context.Abort;
-import io.cartwheel.cluster.coordinate.transaction.execute.context.OwnerPace;
 import io.cartwheel.cluster.coordinate.transaction.execute.context.Turns;
 import io.cartwheel.cluster.coordinate.transaction.execute.workspace.Workspace;
 import io.cartwheel.cluster.coordinate.transaction.execute.workspace.WorkspaceKey;
@@ -95,7 +94,12 @@ final class LockRound extends Operation {
   }
 
   void start(List<Item> items) {
-    startBesideFetch(items);
+    graceNanos = items.size() > Turns.KEYS ? items.size() * FALLBACK_NANOS_PER_KEY : 0;
+    for (Item item : items) {
+      peers.computeIfAbsent(item.node, Peer::new).waiting.add(item);
+    }
+    setTimer(checkIntervalNanos());
+    advance();
     if (peers.size() > (peers.containsKey(shard.self()) ? 1 : 0)) {
       shard.metrics().transactions.rounds.inc();
     }
@@ -106,21 +110,6 @@ final class LockRound extends Operation {
     isFetching = true;
     fetchItems = items;
     start(items);
-  }
-
-  /** Starts within a round trip that {@link KeyRequests} has already counted. */
-  void startBesideFetch(List<Item> items) {
-    graceNanos = items.size() > Turns.KEYS ? items.size() * FALLBACK_NANOS_PER_KEY : 0;
-    for (Item item : items) {
-      peers.computeIfAbsent(item.node, Peer::new).waiting.add(item);
-    }
-    if (isFetching) {
-      boolean spansOwnerSets = peers.size() > items.get(0).key.replicas().owners().copies();
-      OwnerPace pace = scope.sources().executor().pace();
-      stragglers = new Stragglers(shard, pace, peers.keySet(), scope.isShared() && spansOwnerSets);
-    }
-    setTimer(checkIntervalNanos());
-    advance();
   }
 
   private long checkIntervalNanos() {

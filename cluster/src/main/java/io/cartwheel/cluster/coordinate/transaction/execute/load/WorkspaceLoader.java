@@ -6,7 +6,6 @@ import io.cartwheel.cluster.coordinate.transaction.execute.load.LockRound.Item;
 import io.cartwheel.cluster.coordinate.transaction.execute.workspace.Workspace;
 import io.cartwheel.cluster.coordinate.transaction.execute.workspace.WorkspaceKey;
 import io.cartwheel.cluster.coordinate.transaction.execute.workspace.WorkspaceKey.Source;
-import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.BulkMessages.Role;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Owners;
@@ -160,19 +159,12 @@ public final class WorkspaceLoader {
           }
           then.run();
         };
-    if (scope.shard().ring().isActive(Feature.LOCK_AND_FETCH)) {
-      Runnable afterBoth = onSecondCall(() -> requestLeftOut(keys, onLocked));
-      workspace.expectWithLocks(keys);
-      requests = new KeyRequests(scope, afterBoth);
-      requests.startBesideLocks();
-      round = new LockRound(scope, afterBoth);
-      round.startFetching(claims);
-    } else {
-      Runnable afterBoth = onSecondCall(onLocked);
-      request(afterBoth);
-      round = new LockRound(scope, afterBoth);
-      round.startBesideFetch(claims);
-    }
+    Runnable afterBoth = onSecondCall(() -> requestLeftOut(keys, onLocked));
+    workspace.expectWithLocks(keys);
+    requests = new KeyRequests(scope, afterBoth);
+    requests.startBesideLocks();
+    round = new LockRound(scope, afterBoth);
+    round.startFetching(claims);
   }
 
   /** Gets the keys that have not come with their locks. They must match the owners' digests too. */

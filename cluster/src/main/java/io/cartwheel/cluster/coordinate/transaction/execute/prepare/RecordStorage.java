@@ -7,7 +7,6 @@ import io.cartwheel.cluster.coordinate.transaction.commit.CommitRecord;
 import io.cartwheel.cluster.coordinate.transaction.commit.DataMove;
 import io.cartwheel.cluster.coordinate.transaction.execute.workspace.DiskReserve;
 import io.cartwheel.cluster.coordinate.transaction.execute.workspace.WorkspaceKey;
-import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.shard.Ring;
 import java.util.ArrayList;
@@ -78,9 +77,7 @@ public final class RecordStorage {
 
   /** Whether the changes only remove, but store values that low disks are to take. */
   public static boolean isRemoval(Ring ring, List<WorkspaceKey> keys) {
-    if (!ring.isActive(Feature.REMOVALS_ON_LOW_DISKS)
-        || hasContent(keys, Content.NEW_VALUES)
-        || !hasContent(keys, Content.REMAINDER)) {
+    if (hasContent(keys, Content.NEW_VALUES) || !hasContent(keys, Content.REMAINDER)) {
       return false;
     }
     long extraBytes = 0;

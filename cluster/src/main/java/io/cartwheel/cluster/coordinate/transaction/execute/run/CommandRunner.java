@@ -49,7 +49,6 @@ public final class CommandRunner {
   private final AttemptClock time;
   private final SharedDrafts shared;
   private final int clusterVersion;
-  private final int sharedVersion;
   private final Completeness completeness;
   private final LinkedSites sites;
   private final ToLongFunction<Key> reserveBytes;
@@ -74,7 +73,6 @@ public final class CommandRunner {
     this.time = workspace.time();
     this.shared = new SharedDrafts(workspace, executor.memory().limitBytes());
     this.clusterVersion = ring.clusterVersion();
-    this.sharedVersion = ring.sharedVersion();
     this.completeness = ring.completeness();
     this.sites = ring.sites();
     this.reserveBytes = key -> DiskReserve.bytes(ring, workspace.entryOf(key));
@@ -108,7 +106,6 @@ public final class CommandRunner {
                 maxBytes,
                 clusterVersion,
                 sites.ownNumber(),
-                sharedVersion,
                 completeness,
                 shard.settings().blocks(),
                 shard.thresholds()),

@@ -7,7 +7,6 @@ import io.cartwheel.cluster.coordinate.transaction.execute.context.Member;
 import io.cartwheel.cluster.coordinate.transaction.execute.load.ParallelLocks;
 import io.cartwheel.cluster.coordinate.transaction.execute.schedule.SharedBatch.Part;
 import io.cartwheel.cluster.environment.EventLoop;
-import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.request.TransactionRequest;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
@@ -75,8 +74,7 @@ final class BatchSharing {
   private void startGathered() {
     List<Supplier<Part>> all = List.copyOf(gathered);
     gathered.clear();
-    boolean mayShare =
-        all.size() > 1 && partsToRunAlone == 0 && shard.ring().isActive(Feature.TRY_LOCK);
+    boolean mayShare = all.size() > 1 && partsToRunAlone == 0;
     Map<Route, List<Part>> byRoute = new LinkedHashMap<>();
     for (Supplier<Part> next : all) {
       Part part = next.get();
@@ -112,7 +110,6 @@ final class BatchSharing {
    */
   private boolean maySpan(Route route) {
     return partsNotToSpan == 0
-        && shard.ring().isActive(Feature.LOCK_AND_FETCH)
         && !route.owners.contains(shard.self())
         && !executor.pace().isAnyAlwaysLate(route.owners, shard.time().machineNanos());
   }

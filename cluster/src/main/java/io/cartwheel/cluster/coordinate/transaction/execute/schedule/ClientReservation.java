@@ -1,7 +1,6 @@
 package io.cartwheel.cluster.coordinate.transaction.execute.schedule;
 
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
-import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.ReservationMessages;
 import io.cartwheel.cluster.request.Reservation;
 import io.cartwheel.cluster.ring.Key;
@@ -76,8 +75,7 @@ final class ClientReservation implements Reservation {
 
   /** An eventual key is written without a lock. */
   private boolean canReserve(Key key) {
-    return shard.ring().isActive(Feature.KEY_RESERVATIONS)
-        && shard.ring().keyspaces().of(key).consistency().isTransactional();
+    return shard.ring().keyspaces().of(key).consistency().isTransactional();
   }
 
   @Override

@@ -2,7 +2,6 @@ package io.cartwheel.cluster.coordinate.transaction.execute.workspace;
 
 import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
-import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.Ring;
 import java.util.List;
@@ -26,7 +25,7 @@ public final class DiskReserve {
     if (noSpace == null || !noSpace.tooFewHaveSpace()) {
       return Long.MAX_VALUE;
     }
-    return ring.isActive(Feature.REMOVALS_ON_LOW_DISKS) ? bytes(ring) : -1;
+    return bytes(ring);
   }
 
   /** Any member can be a witness, so the fullest one decides. */

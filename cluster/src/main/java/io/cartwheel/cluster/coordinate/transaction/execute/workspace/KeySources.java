@@ -8,7 +8,6 @@ import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.transaction.execute.context.ExecutorShard;
 import io.cartwheel.cluster.coordinate.transaction.execute.workspace.WorkspaceKey.Source;
-import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.Attempt;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
@@ -46,7 +45,6 @@ public record KeySources(
     Ring ring = executor.shard().ring();
     Owners owners = key.owners();
     if (!isOptimistic
-        || !ring.isActive(Feature.BULK_MESSAGES)
         || ring.keyspaceChange().isUnderWay()
         || key.keyspace().isLinearizable()
         || !owners.isSettled()
@@ -75,10 +73,6 @@ public record KeySources(
   public NodeName promptCoordinatorOf(KeyReplicas key) {
     NodeName usual = coordinatorOf(key.owners());
     Ring ring = executor.shard().ring();
-    if (executor.shard().events().areWanted() && !ring.isActive(Feature.EXPIRY_EVENTS)) {
-      // An older release would announce the expiry of a key that was renewed without it.
-      return usual;
-    }
     return key.isAnyQuorumEnough(ring)
         ? ring.choice().promptLockCoordinator(key.owners(), key.policy(), usual, suspects)
         : usual;
@@ -141,9 +135,7 @@ public record KeySources(
       pack = new Pack(new StoredRow(head, pack.head().mint()), List.of());
     }
     boolean isLoaded = key.load(pack, dot);
-    if (isLoaded
-        && base.fingerprint() != PackRecord.UNKNOWN
-        && executor.shard().ring().isActive(Feature.PACK_SUMMARY)) {
+    if (isLoaded && base.fingerprint() != PackRecord.UNKNOWN) {
       key.swapFrom(base);
     }
     return isLoaded;

@@ -303,7 +303,6 @@ public final class Workspace {
         && ErasedValues.areIn(grant.head(), sources.executor().shard().hybrid().expiry())) {
       return false;
     }
-    // Before cluster version 3 every value comes along.
     boolean mayOmit = grant.head().elements().isEmpty();
     boolean isLoaded =
         key.load(
