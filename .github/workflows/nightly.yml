@@ -45,7 +45,8 @@ jobs:
       fail-fast: false
       matrix:
         group: ${{ fromJSON(needs.list-groups.outputs.groups) }}
-    runs-on: ubuntu-latest
+    # The test on Kubernetes needs cgroup v1, which GitHub's own runners lack.
+    runs-on: ${{ matrix.group == 'kubernetes' && vars.KUBERNETES_RUNNER || 'ubuntu-latest' }}
     container:
       image: debian:12
       # The tests of power loss and of the packages mount file systems and make network namespaces.
@@ -59,7 +60,8 @@ jobs:
           fetch-depth: 0
           persist-credentials: false
       - uses: ./.github/actions/set-up
-      - run: deploy/bin/test --only "$GROUP"
+      # Without what it needs, the whole group kubernetes is skipped, which must not look like a pass.
+      - run: deploy/bin/test --only "$GROUP" ${{ matrix.group == 'kubernetes' && '--no-skips' || '' }}
         env:
           GROUP: ${{ matrix.group }}
       - if: failure()

@@ -63,6 +63,7 @@ class TestScriptTest {
   void ci_failsOnASkip_andOnALintersFinding() throws Exception {
     installToolsOfCi();
     expect(1, WITH_SKIP + ".ci/run", "NOT PASSED: skips");
+    expect(1, WITH_SKIP + "deploy/bin/test --only quick --no-skips", "NOT PASSED: skips");
 
     system.program("bin/shellcheck", "exit 1");
     expect(1, ".ci/run", "a linter has failed");
