@@ -46,6 +46,11 @@ record HttpUsers(AccessControl acl, CommandTable commands) implements Authentica
   }
 
   @Override
+  public boolean hasNamedUsers() {
+    return acl.users().all().size() > 1;
+  }
+
+  @Override
   public @Nullable Account authenticate(Credentials credentials, InetSocketAddress client) {
     return acl.authenticate(credentials.user(), credentials.password(), new HttpClient(client));
   }

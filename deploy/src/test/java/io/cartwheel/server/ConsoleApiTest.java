@@ -65,9 +65,23 @@ class ConsoleApiTest {
     return client.ask("GET", key, "CONTEXT").split(" ", -1)[2];
   }
 
+  private static String expiryOf(String key) throws IOException {
+    return client.ask("PEXPIRETIME", key).substring(1);
+  }
+
+  private static String order(String key, String token, String expiry, String choice) {
+    return "{\"key\": \"%s\", \"token\": \"%s\", \"expiryMillis\": %s, %s}"
+        .formatted(base64(key), token, expiry, choice);
+  }
+
+  private static HttpCall post(String order) throws IOException {
+    return HttpCall.post(
+        node.httpPort(), "/api/merge", order, "Authorization: Basic " + base64("default:"));
+  }
+
+  /** As from a page that shows the key's present expiry. */
   private static HttpCall merge(String key, String token, String choice) throws IOException {
-    String json = "{\"key\": \"%s\", \"token\": \"%s\", %s}".formatted(base64(key), token, choice);
-    return HttpCall.post(node.httpPort(), "/api/merge", json);
+    return post(order(key, token, expiryOf(key), choice));
   }
 
   private static List<JsonElement> siblings(String query) throws IOException {
@@ -189,7 +203,7 @@ class ConsoleApiTest {
   @Test
   void merge_neverReplacesAValueThatTheUserHasNotSeen() throws IOException {
     String token = writeSiblings("cart", "a", "b");
-    client.line("SET cart unseen");
+    client.line("SET cart unseen PXAT " + expiryOf("cart"));
 
     assertEquals(409, merge("cart", token, "\"keep\": 0").status());
     assertEquals(200, merge("cart", token, "\"value\": \"" + base64("a,b") + "\"").status());
@@ -199,11 +213,47 @@ class ConsoleApiTest {
         siblings("key=cart").stream().map(ConsoleApiTest::text).sorted().toList());
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "SET changed c EX 50, the key's expiry has changed",
+    "SET changed c, the key's expiry has changed",
+    "DEL changed;HSET changed f v, the key has got another type",
+    "DEL changed;JSON.SET changed $ 1, the key has got another type",
+    "DEL changed, the key has expired or was deleted"
+  })
+  void merge_isRefusedAfterAChangeThatThePageHasNotShown(String lines, String reason)
+      throws IOException {
+    client.line("DEL changed");
+    String token = writeSiblings("changed", "a", "b");
+    String shownExpiry =
+        HttpCall.get(
+                node.httpPort(),
+                "/api/key?key=changed",
+                "Authorization: Basic " + base64("default:"))
+            .json()
+            .getAsJsonObject("merge")
+            .get("expiryMillis")
+            .toString();
+    for (String line : lines.split(";", -1)) {
+      client.line(line);
+    }
+    String versions = get("/api/replicas?key=changed").body();
+
+    for (String choice : List.of("\"keep\": 0", "\"value\": \"\"")) {
+      HttpCall refusal = post(order("changed", token, shownExpiry, choice));
+      assertEquals(409, refusal.status());
+      assertTrue(refusal.body().startsWith(reason), refusal.body());
+    }
+
+    assertEquals(versions, get("/api/replicas?key=changed").body());
+    client.line("DEL changed");
+  }
+
   @Test
   void merge_refusesWrongOrders() throws IOException {
     String token = writeSiblings("wrong", "a", "b");
 
-    assertEquals(400, HttpCall.post(node.httpPort(), "/api/merge", "[1").status());
+    assertEquals(400, post("[1").status());
     assertEquals(400, merge("wrong", token, "\"value\": \"?\"").status());
     assertEquals(400, merge("wrong", token, "\"value\": \"\", \"keep\": 0").status());
     assertEquals(409, merge("wrong", token, "\"keep\": -1").status());
@@ -294,9 +344,10 @@ class ConsoleApiTest {
             "slowlog")) {
       assertEquals(403, HttpCall.get(port, "/api/" + path, reader).status(), path);
     }
-    String keep =
-        "{\"key\": \"%s\", \"token\": \"%s\", \"keep\": 0}".formatted(base64("team:a"), token);
+    String keep = order("team:a", token, expiryOf("team:a"), "\"keep\": 0");
     assertEquals(403, HttpCall.post(port, "/api/merge", keep, reader).status());
+    assertEquals("sign in to make changes\n", HttpCall.post(port, "/api/merge", keep).body());
+    assertEquals(2, siblings("key=team:a").size());
     assertEquals(
         401, HttpCall.get(port, "/", "Authorization: Basic " + base64("reader:x")).status());
     assertTrue(get("/metrics").body().matches("(?s).*acl_denied\\S*auth\\S* 1.*"));

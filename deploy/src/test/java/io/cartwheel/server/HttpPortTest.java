@@ -73,7 +73,9 @@ class HttpPortTest {
       assertEquals(503, ready.status());
       assertTrue(ready.body().contains(seed), ready.body());
       assertTrue(HttpCall.get(port, "/metrics").body().contains("\ncartwheel_ready 0.0\n"));
-      assertEquals(401, HttpCall.get(port, "/").status());
+      assertEquals(401, HttpCall.get(port, "/api/session").status());
+      assertEquals(401, HttpCall.get(port, "/", "Authorization: Bearer wrong").status());
+      assertEquals(200, HttpCall.get(port, "/").status());
       assertEquals(200, HttpCall.get(port, "/", password, "Host: b.test").status());
       assertEquals(403, HttpCall.get(port, "/", password, "Host: unknown.test").status());
       assertTrue(HttpCall.get(port, "/api/cluster", password).body().contains("\"critical\""));

@@ -64,6 +64,7 @@ public final class HttpPortFuzzer {
         get("/metrics"),
         get("/"),
         get("/assets/main.js"),
+        get("/api/session"),
         get("/api/cluster"),
         get("/api/doctor"),
         get("/api/ring"),
@@ -79,8 +80,9 @@ public final class HttpPortFuzzer {
         get("/api/key?key=e"),
         get("/api/replicas?db=0&key=s"),
         "GET /api/key?key=s HTTP/1.0\r\nHost: [::1]:1\r\nAuthorization: Basic ZGVmYXVsdDp4\r\n\r\n",
-        merge("{\"key\":\"bQ==\",\"database\":0,\"token\":\"AQ\",\"value\":\"dg==\"}"),
-        merge("{\"key\":\"bQ==\",\"token\":\"AQ\",\"keep\":0}"),
+        merge(
+            "{\"key\":\"bQ==\",\"database\":0,\"token\":\"AQ\",\"expiryMillis\":-1,\"value\":\"dg==\"}"),
+        merge("{\"key\":\"bQ==\",\"token\":\"AQ\",\"expiryMillis\":-1,\"keep\":0}"),
         "POST /api/merge"
             + HEADERS
             + "Content-Type: application/json\r\nOrigin: http://localhost\r\nExpect: 100-continue\r\nTransfer-Encoding: chunked\r\n\r\n2\r\n{}\r\n0\r\n\r\n");

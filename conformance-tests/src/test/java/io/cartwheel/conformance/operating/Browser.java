@@ -1,5 +1,7 @@
 package io.cartwheel.conformance.operating;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.cartwheel.conformance.kit.Await;
 import java.io.File;
 import java.io.IOException;
@@ -10,6 +12,7 @@ import java.util.Map;
 import java.util.logging.Level;
 import java.util.stream.Stream;
 import org.openqa.selenium.By;
+import org.openqa.selenium.Keys;
 import org.openqa.selenium.OutputType;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
@@ -27,7 +30,10 @@ final class Browser implements AutoCloseable {
 
   private final ChromeDriver driver;
 
-  Browser() {
+  /**
+   * @param arguments further ones for Chromium
+   */
+  Browser(String... arguments) {
     ChromeOptions options =
         new ChromeOptions()
             .setBinary(onPath("chromium"))
@@ -38,7 +44,8 @@ final class Browser implements AutoCloseable {
                 "--no-first-run",
                 "--disable-background-networking",
                 "--disable-component-update",
-                "--disable-sync");
+                "--disable-sync")
+            .addArguments(arguments);
     if (System.getProperty("user.name").equals("root")) {
       // Chromium does not start as root otherwise.
       options.addArguments("--no-sandbox");
@@ -65,6 +72,41 @@ final class Browser implements AutoCloseable {
   void open(String url) {
     driver.get("about:blank");
     driver.get(url);
+  }
+
+  /** Opens a page in a tab that has no login yet, and signs in. */
+  void openAs(String user, String password, String url) {
+    open(url);
+    signIn(user, password);
+    awaitText("#account", "Signed in as " + user);
+    assertOnlyLoginsWereRefused();
+  }
+
+  /** Fills in the form, and sends it. */
+  void signIn(String user, String password) {
+    type("#sign-in [name=user]", user);
+    type("#sign-in [name=password]", password + Keys.ENTER);
+  }
+
+  /** Like {@link #errors}, it covers the time since the last call. */
+  void assertOnlyLoginsWereRefused() {
+    assertEquals(
+        List.of(),
+        errors().stream().filter(error -> !error.matches(".*/api/session .* 40[13] .*")).toList());
+  }
+
+  /** Replaces the text of a field. */
+  void type(String selector, String text) {
+    find(selector).clear();
+    find(selector).sendKeys(text);
+  }
+
+  void reload() {
+    driver.navigate().refresh();
+  }
+
+  void back() {
+    driver.navigate().back();
   }
 
   void emulate(int width, int height, String colourScheme) {
@@ -95,6 +137,15 @@ final class Browser implements AutoCloseable {
         "'" + text + "' in " + selector,
         WAIT_MILLIS,
         () -> texts(selector).stream().anyMatch(shown -> shown.contains(text)));
+  }
+
+  /** Waits until the elements that the selector names show exactly these texts, in any order. */
+  void awaitTexts(String selector, String... texts) {
+    List<String> expected = Stream.of(texts).sorted().toList();
+    Await.quietly(
+        expected + " in " + selector,
+        WAIT_MILLIS,
+        () -> texts(selector).stream().sorted().toList().equals(expected));
   }
 
   /** Presses keys wherever the focus is. */

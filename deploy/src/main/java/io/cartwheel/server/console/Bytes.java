@@ -17,4 +17,12 @@ record Bytes(String base64, int length) {
   static Bytes cut(byte[] whole, int maxBytes) {
     return of(Arrays.copyOf(whole, Math.min(whole.length, maxBytes)), whole.length);
   }
+
+  byte[] prefix() {
+    return Base64.getDecoder().decode(base64);
+  }
+
+  boolean isWhole() {
+    return prefix().length == length;
+  }
 }

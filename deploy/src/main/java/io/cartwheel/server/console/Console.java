@@ -2,16 +2,12 @@ package io.cartwheel.server.console;
 
 import io.cartwheel.cluster.inspect.Inspector;
 import io.cartwheel.resp.command.Services;
-import io.cartwheel.resp.command.type.DataType;
-import io.cartwheel.resp.command.type.DataTypes;
 import io.cartwheel.resp.server.RespServer;
 import io.cartwheel.server.http.Access;
 import io.cartwheel.server.http.Handler;
 import io.cartwheel.server.http.Request;
 import io.cartwheel.server.http.Router;
-import io.cartwheel.server.http.Visitor;
 import io.cartwheel.server.http.Workers;
-import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -21,14 +17,6 @@ import org.jspecify.annotations.Nullable;
 public final class Console {
   /** Each holds at most one connection to the node, and one reply. */
   private static final int KEY_THREADS = 2;
-
-  /** The commands by which {@code cartwheel doctor} learns what its findings show. */
-  private static final List<List<String>> DOCTORS_COMMANDS =
-      List.of(
-          List.of("INFO"),
-          List.of("CONFIG", "GET", "*"),
-          List.of("RING", "NODES"),
-          List.of("RING", "GATEWAYS"));
 
   private final Services node;
   private final Inspector inspector;
@@ -65,9 +53,12 @@ public final class Console {
     Replicas replicas = new Replicas(node, inspector);
     Merge merge = new Merge(port);
 
-    router.get("/", Access.DATA, fileWorkers.running(request -> Assets.file("index.html")));
-    router.get("/assets/*", Access.DATA, fileWorkers.running(Assets::serve));
-    router.get("/api/session", Access.DATA, json(fileWorkers, this::session));
+    router.get("/", Access.PAGE, fileWorkers.running(request -> Assets.file("index.html")));
+    router.get("/assets/*", Access.PAGE, fileWorkers.running(Assets::serve));
+    router.get(
+        "/api/session",
+        Access.DATA,
+        json(fileWorkers, request -> Session.of(node, request.visitor())));
     router.get("/api/cluster", Access.DATA, json(statusWorkers, needing(status::current, "INFO")));
     router.get("/api/doctor", Access.DATA, json(fileWorkers, this::doctor));
     router.get(
@@ -87,24 +78,13 @@ public final class Console {
     router.post("/api/merge", json(keyWorkers, merge::write));
   }
 
-  /** What the frame around the pages needs to know, and any user may. */
-  record Session(int databases, boolean seesCluster, boolean seesFindings, List<String> types) {}
-
-  private Session session(Request request) {
-    List<String> types = DataTypes.ALL.stream().map(DataType::name).toList();
-    Visitor visitor = request.visitor();
-    boolean seesFindings =
-        DOCTORS_COMMANDS.stream().allMatch(words -> visitor.may(words.toArray()));
-    return new Session(node.config().databases(), visitor.may("INFO"), seesFindings, types);
-  }
-
   /**
    * @param checkup null until a run has ended
    */
   record DoctorReply(@Nullable Checkup checkup) {}
 
   private DoctorReply doctor(Request request) {
-    DOCTORS_COMMANDS.forEach(words -> request.visitor().require(words.toArray()));
+    Session.DOCTORS_COMMANDS.forEach(words -> request.visitor().require(words.toArray()));
     return new DoctorReply(checkup.get());
   }
 

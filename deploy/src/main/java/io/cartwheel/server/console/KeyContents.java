@@ -11,11 +11,13 @@ import io.cartwheel.resp.command.type.ValueType;
 import io.cartwheel.resp.rdb.ValueKind;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.http.Request;
+import io.cartwheel.server.http.Visitor;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a key of any type: the siblings of a single value, or one page of a collection. */
@@ -38,6 +40,8 @@ final class KeyContents {
    * @param nouns for one element and for several; null unless it is a collection
    * @param showsFirst whether clients see only the first of its siblings
    * @param token of a string
+   * @param merge null unless it is a string
+   * @param rowTtlMillis for each row of a hash, negative if it does not expire; else empty
    * @param cursor of the next page of rows; null after the last
    */
   record Contents(
@@ -47,9 +51,11 @@ final class KeyContents {
       @Nullable List<String> nouns,
       boolean showsFirst,
       @Nullable String token,
+      Merge.@Nullable Offer merge,
       List<Sibling> siblings,
       List<String> columns,
       List<List<Bytes>> rows,
+      List<Long> rowTtlMillis,
       @Nullable String cursor) {}
 
   private record Page(List<List<Bytes>> rows, @Nullable String cursor) {}
@@ -65,19 +71,24 @@ final class KeyContents {
         key.database(),
         client -> {
           String name = Preview.whole(client, "TYPE", key.bytes()).text();
+          ValueKind kind = ValueKind.named(name);
+          Merge.Offer merge =
+              kind == ValueKind.STRING ? Merge.offer(client, request.visitor(), key.bytes()) : null;
           long ttl = Preview.whole(client, "PTTL", key.bytes()).number();
-          DataType type = DataTypes.of(ValueKind.named(name));
+          DataType type = DataTypes.of(kind);
           if (type instanceof ValueType single) {
-            return siblings(client, single, key.bytes(), ttl);
+            return siblings(client, single, key.bytes(), ttl, merge);
           } else if (type instanceof CollectionType collection) {
             return elements(client, collection, key.bytes(), ttl, request);
           }
           return new Contents(
-              name, ttl, 0, null, false, null, List.of(), List.of(), List.of(), null);
+              name, ttl, 0, null, false, null, null, List.of(), List.of(), List.of(), List.of(),
+              null);
         });
   }
 
-  private static Contents siblings(RedisConnection client, ValueType type, byte[] key, long ttl)
+  private static Contents siblings(
+      RedisConnection client, ValueType type, byte[] key, long ttl, Merge.@Nullable Offer merge)
       throws IOException {
     List<RespValue> reply =
         new Preview(MAX_VALUE_BYTES).call(client, type.readCommand(), key, "CONTEXT").items();
@@ -91,7 +102,18 @@ final class KeyContents {
     boolean showsFirst = type.keyType().mergeRule() == MergeRule.LATEST;
     String token = reply.get(0).text();
     return new Contents(
-        type.name(), ttl, size, null, showsFirst, token, siblings, List.of(), List.of(), null);
+        type.name(),
+        ttl,
+        size,
+        null,
+        showsFirst,
+        token,
+        merge,
+        siblings,
+        List.of(),
+        List.of(),
+        List.of(),
+        null);
   }
 
   /** RING EXPLAIN lists the versions in the order of GET. Empty if they do not match the values. */
@@ -133,10 +155,29 @@ final class KeyContents {
         nouns,
         false,
         null,
+        null,
         List.of(),
         view.columns(),
         page.rows,
+        type.rdbKind() == ValueKind.HASH
+            ? fieldTtls(client, request.visitor(), key, page.rows)
+            : List.of(),
         page.cursor);
+  }
+
+  /** Empty if the user may not ask. A field whose name is cut counts as one without an expiry. */
+  private static List<Long> fieldTtls(
+      RedisConnection client, Visitor visitor, byte[] key, List<List<Bytes>> rows)
+      throws IOException {
+    List<Object> words = new ArrayList<>(List.of("HPTTL", key, "FIELDS", rows.size()));
+    rows.forEach(row -> words.add(row.getFirst().prefix()));
+    if (rows.isEmpty() || !visitor.may(words.toArray())) {
+      return List.of();
+    }
+    List<RespValue> ttls = Preview.whole(client, words.toArray()).items();
+    return IntStream.range(0, ttls.size())
+        .mapToObj(i -> rows.get(i).getFirst().isWhole() ? ttls.get(i).number() : -1)
+        .toList();
   }
 
   private static Page scan(RedisConnection client, CollectionType type, byte[] key, String cursor)

@@ -47,10 +47,10 @@ final class KeySearch {
     this.port = port;
   }
 
-  /** Searches for a glob pattern, or for a text that the key contains. */
+  /** Searches for the keys that match a {@link SearchText}. */
   KeyPage keys(Request request) {
     int database = Parameters.database(request);
-    String text = request.parameter("text", "");
+    SearchText text = new SearchText(request.parameter("text", ""));
     String type = request.parameter("type", "");
     String cursor = request.parameter("cursor", "0");
     Permissions permissions = request.visitor().account().permissions();
@@ -60,30 +60,29 @@ final class KeySearch {
         client -> {
           List<ListedKey> keys = new ArrayList<>();
           // In a large store the scan would take long to reach the very key that was typed.
-          if (cursor.equals("0")
-              && !text.isEmpty()
-              && permissions.coverKey(text.getBytes(ISO_8859_1))) {
-            String exact = Preview.whole(client, "TYPE", text).text();
-            if (type.isEmpty() ? !exact.equals("none") : exact.equals(type)) {
-              Bytes key = Bytes.cut(text.getBytes(ISO_8859_1), MAX_KEY_BYTES);
-              keys.add(new ListedKey(database, key, exact));
+          for (String name : cursor.equals("0") ? text.exactNames() : List.<String>of()) {
+            byte[] key = name.getBytes(ISO_8859_1);
+            String exact =
+                permissions.coverKey(key) ? Preview.whole(client, "TYPE", key).text() : "none";
+            if (!exact.equals("none") && (type.isEmpty() || exact.equals(type))) {
+              keys.add(new ListedKey(database, Bytes.cut(key, MAX_KEY_BYTES), exact));
             }
           }
           RespValue page = new Preview(MAX_KEY_BYTES).call(client, scan(cursor, text, type));
           List<RespValue> found =
               page.item(1).items().stream()
                   .filter(key -> permissions.coverKey(key.prefix()))
+                  .filter(key -> !key.isWhole() || text.matches(key.prefix()))
                   .toList();
           keys.addAll(withTypes(client, database, found));
           return new KeyPage(keys, page.item(0).text());
         });
   }
 
-  private static Object[] scan(String cursor, String text, String type) {
-    boolean isGlob = text.chars().anyMatch(c -> c == '*' || c == '?' || c == '[');
-    String pattern = isGlob ? text : "*" + text.replace("\\", "\\\\") + "*";
+  private static Object[] scan(String cursor, SearchText text, String type) {
     int count = text.isEmpty() ? PAGE_KEYS : SEARCH_KEYS;
-    List<Object> words = new ArrayList<>(List.of("SCAN", cursor, "MATCH", pattern, "COUNT", count));
+    List<Object> words =
+        new ArrayList<>(List.of("SCAN", cursor, "MATCH", text.scanPattern(), "COUNT", count));
     if (!type.isEmpty()) {
       words.addAll(List.of("TYPE", type));
     }
@@ -93,11 +92,7 @@ final class KeySearch {
   /** TYPE reads a key's value, so it is asked of the first keys only. */
   private static List<ListedKey> withTypes(
       RedisConnection client, int database, List<RespValue> keys) throws IOException {
-    List<RespValue> asked =
-        keys.stream()
-            .filter(key -> key.prefix().length == key.length())
-            .limit(2L * PAGE_KEYS)
-            .toList();
+    List<RespValue> asked = keys.stream().filter(RespValue::isWhole).limit(2L * PAGE_KEYS).toList();
     for (RespValue key : asked) {
       client.send("TYPE", key.prefix());
     }

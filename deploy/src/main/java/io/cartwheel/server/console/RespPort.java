@@ -34,9 +34,7 @@ record RespPort(RespServer server) {
       }
       return work.run(client);
     } catch (ErrorReplyException e) {
-      throw e.text().startsWith("NOPERM")
-          ? visitor.forbidden(e.text())
-          : new HttpException(502, e.text());
+      throw new HttpException(e.text().startsWith("NOPERM") ? 403 : 502, e.text());
     } catch (IOException e) {
       throw new HttpException(502, "the node cannot run the command: " + e.getMessage());
     }

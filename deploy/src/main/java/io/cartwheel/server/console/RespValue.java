@@ -20,6 +20,10 @@ record RespValue(byte[] prefix, int length, List<RespValue> items) {
     return Long.parseLong(text());
   }
 
+  boolean isWhole() {
+    return prefix.length == length;
+  }
+
   RespValue item(int index) {
     return items.get(index);
   }

@@ -22,7 +22,7 @@ public final class AccessPolicy {
     this.hostNames = hostNames.stream().map(AccessPolicy::normalized).collect(Collectors.toSet());
   }
 
-  /** The response that refuses a request, or null, and then the request has its visitor. */
+  /** The response that refuses a request, or null if it is admitted. */
   @Nullable Response refusal(Request request, Access access) {
     if (access == Access.PUBLIC) {
       return null;
@@ -37,6 +37,9 @@ public final class AccessPolicy {
     }
     if (access == Access.MONITORING && request.exposure() == Exposure.LOOPBACK_LISTENER) {
       return admit(request, Account.NODE, false);
+    }
+    if (access == Access.PAGE && request.credentials() == null) {
+      return null;
     }
     return switch (authenticator.usersState()) {
       case KNOWN -> signIn(request);
@@ -57,13 +60,13 @@ public final class AccessPolicy {
     if (credentials != null
         && (anonymous == null || authenticator.isNamedUser(credentials.user()))) {
       Account account = authenticator.authenticate(credentials, request.client());
-      return account == null ? challenge() : admit(request, account, false);
+      return account == null ? challenge(request) : admit(request, account, false);
     } else if (anonymous == null) {
-      return challenge();
+      return challenge(request);
     }
     return request.exposure() == Exposure.REMOTE_CLIENT
         ? Response.text(403, "other machines are served only with a password; set requirepass")
-        : admit(request, anonymous, true);
+        : admit(request, anonymous, credentials == null || !credentials.areOfDefaultUser());
   }
 
   private @Nullable Response admit(Request request, Account account, boolean isAnonymous) {
@@ -71,10 +74,16 @@ public final class AccessPolicy {
     return null;
   }
 
-  private static Response challenge() {
-    return new HttpException(
-            401, "sign in as a user of the cluster; requirepass is that of default")
-        .response();
+  /**
+   * The console marks its requests, and gets no challenge: the browser would open its own dialog
+   * over the console's form.
+   */
+  private static Response challenge(Request request) {
+    Response refusal =
+        Response.text(401, "sign in as a user of the cluster; requirepass is that of default");
+    return request.header("X-Requested-With") != null
+        ? refusal
+        : refusal.with("WWW-Authenticate", "Basic realm=\"Cartwheel\", charset=\"UTF-8\"");
   }
 
   /**

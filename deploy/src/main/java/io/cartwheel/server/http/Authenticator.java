@@ -23,6 +23,9 @@ public interface Authenticator {
   /** Whether the user is there, and is another than the default user. */
   boolean isNamedUser(String name);
 
+  /** Whether there is any user besides the default user. */
+  boolean hasNamedUsers();
+
   /** Null if the credentials are wrong, which has then been logged. */
   @Nullable Account authenticate(Credentials credentials, InetSocketAddress client);
 

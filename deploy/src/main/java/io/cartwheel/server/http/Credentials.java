@@ -37,6 +37,10 @@ public record Credentials(String user, byte[] password) {
     return new Credentials(user, pair.substring(colon + 1).getBytes(ISO_8859_1));
   }
 
+  boolean areOfDefaultUser() {
+    return user.equals(DEFAULT_USER);
+  }
+
   @Override
   public String toString() {
     return user;

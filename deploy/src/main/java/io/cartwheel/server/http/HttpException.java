@@ -10,9 +10,6 @@ public final class HttpException extends RuntimeException {
   }
 
   Response response() {
-    Response response = Response.text(status, String.valueOf(getMessage()));
-    return status == 401
-        ? response.with("WWW-Authenticate", "Basic realm=\"Cartwheel\", charset=\"UTF-8\"")
-        : response;
+    return Response.text(status, String.valueOf(getMessage()));
   }
 }

@@ -72,7 +72,7 @@ public final class Request {
     visitor = admitted;
   }
 
-  /** Whose rights it has; only on a route that is not {@link Access#PUBLIC}. */
+  /** Whose rights it has; not for {@link Access#PUBLIC} or {@link Access#PAGE}. */
   public Visitor visitor() {
     return Objects.requireNonNull(visitor);
   }

@@ -59,6 +59,9 @@ public final class Router implements Handler {
           Response.text(405, "this path takes " + route.method + " only")
               .with("Allow", route.method.equals("GET") ? "GET, HEAD" : route.method));
     }
+    if (method.equals("POST") && request.visitor().mustSignInToWrite()) {
+      return completedFuture(Response.text(403, "sign in to make changes"));
+    }
     return route.handler.handle(request);
   }
 }

@@ -22,7 +22,7 @@ public record Visitor(
   public void require(Object... words) {
     String denial = users.denial(account, address, command(words));
     if (denial != null) {
-      throw forbidden(denial);
+      throw new HttpException(403, denial);
     }
   }
 
@@ -31,14 +31,17 @@ public record Visitor(
     return users.permits(account, command(words));
   }
 
+  /**
+   * Whether the client must say who it is before it changes anything. Otherwise a read-only user
+   * who has not signed in yet would write as a default user that has no password.
+   */
+  public boolean mustSignInToWrite() {
+    return isAnonymous && users.hasNamedUsers();
+  }
+
   private static byte[][] command(Object[] words) {
     return Stream.of(words)
         .map(word -> word instanceof byte[] raw ? raw : word.toString().getBytes(ISO_8859_1))
         .toArray(byte[][]::new);
-  }
-
-  /** An anonymous client is asked to sign in, since another user may have the right. */
-  public HttpException forbidden(String reason) {
-    return new HttpException(isAnonymous ? 401 : 403, reason);
   }
 }

@@ -1,5 +1,9 @@
 // The node's JSON interface. The types mirror the records of the Java package `console`.
 
+import { storedLogin } from "./login.js";
+
+/** @import {Login} from "./login.js" */
+
 /** @typedef {{base64: string, length: number}} Bytes A prefix of a key or value, and the whole length. */
 /** @typedef {"ok" | "neutral" | "warning" | "critical"} Level */
 /** @typedef {{level: Level, summary: string, findings: string[]}} Health */
@@ -71,9 +75,11 @@
 
 /**
  * @typedef {object} Session What any user may know.
- * @property {number} databases
- * @property {boolean} seesCluster
+ * @property {string} user
+ * @property {boolean} isSignedIn
+ * @property {Record<string, string>} missingRights By page, the command that the user may not run.
  * @property {boolean} seesFindings
+ * @property {number} databases
  * @property {string[]} types
  */
 
@@ -90,9 +96,11 @@
  * @property {[string, string] | null} nouns
  * @property {boolean} showsFirst
  * @property {string | null} token
+ * @property {{expiryMillis: number | null, refusal: string | null} | null} merge Null unless it is a string.
  * @property {Sibling[]} siblings
  * @property {string[]} columns
  * @property {Bytes[][]} rows
+ * @property {number[]} rowTtlMillis For each row of a hash; negative if the field does not expire.
  * @property {string | null} cursor
  */
 
@@ -121,6 +129,7 @@
 /** @typedef {{database: number, key: Bytes, reads: number, writes: number}} HotKey */
 /** @typedef {{keys: HotKey[], silentNodes: string[]}} HotKeys */
 /** @typedef {{database: number, key: Uint8Array}} KeyId */
+/** @typedef {{database: number, text: string, type: string}} Search */
 
 /** Longer than the node waits for anything. */
 const TIMEOUT_MILLIS = 30_000;
@@ -128,21 +137,42 @@ const TIMEOUT_MILLIS = 30_000;
 /** A paused node keeps its port open, and the page should say soon that it is silent. */
 const STATUS_TIMEOUT_MILLIS = 10_000;
 
+/** An answer of the node with an error status. */
+export class Refusal extends Error {
+  /**
+   * @param {number} status
+   * @param {string} message
+   */
+  constructor(status, message) {
+    super(message);
+    this.status = status;
+  }
+}
+
+/** @param {Uint8Array} bytes */
+const toBase64 = (bytes) => btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(""));
+
 /**
  * @param {string} path
  * @param {RequestInit} [options]
+ * @param {Login | null} [login]
  */
-async function call(path, options) {
+async function call(path, options, login = storedLogin()) {
   // The page's own URL may hold a password, which fetch refuses.
   const url = new URL(`api/${path}`, location.origin + location.pathname);
-  const response = await fetch(url, { signal: AbortSignal.timeout(TIMEOUT_MILLIS), ...options }).catch(() => {
+  // X-Requested-With keeps the node from asking for the browser's own password dialog.
+  const headers = new Headers({ "Content-Type": "application/json", "X-Requested-With": "console" });
+  if (login) {
+    headers.set("Authorization", `Basic ${toBase64(new TextEncoder().encode(`${login.user}:${login.password}`))}`);
+  }
+  const response = await fetch(url, { signal: AbortSignal.timeout(TIMEOUT_MILLIS), headers, ...options }).catch(() => {
     throw new Error("the node does not answer");
   });
   if (response.status === 413) {
     throw new Error("the value is too long for the console; write it with SET and the token");
   }
   if (!response.ok) {
-    throw new Error((await response.text()).trim() || `status ${response.status}`);
+    throw new Refusal(response.status, (await response.text()).trim() || `status ${response.status}`);
   }
   return response.json();
 }
@@ -158,11 +188,22 @@ export function percentEncoded(bytes) {
 /** @param {KeyId} id */
 export const keyQuery = (id) => `db=${id.database}&key=${percentEncoded(id.key)}`;
 
-/** @param {Uint8Array} bytes */
-const toBase64 = (bytes) => btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(""));
+/** @type {(path: string, body: object) => Promise<unknown>} */
+const post = (path, body) => call(path, { method: "POST", body: JSON.stringify(body) });
 
-/** @returns {Promise<Session>} */
-export const getSession = () => call("session", { signal: AbortSignal.timeout(STATUS_TIMEOUT_MILLIS) });
+/**
+ * Throws a Refusal unless the node knows the login.
+ * @param {Login | null} login
+ * @returns {Promise<Session>}
+ */
+export async function getSession(login) {
+  const session = await call("session", { signal: AbortSignal.timeout(STATUS_TIMEOUT_MILLIS) }, login);
+  // Where `default` needs no password, the node takes an unknown user for a proxy's, and answers as `default`.
+  if (login && !session.isSignedIn) {
+    throw new Refusal(401, "unknown user");
+  }
+  return session;
+}
 
 /** @returns {Promise<Cluster>} */
 export const getCluster = () => call("cluster", { signal: AbortSignal.timeout(STATUS_TIMEOUT_MILLIS) });
@@ -179,9 +220,9 @@ export const getSlowLog = () => call("slowlog");
 /** @returns {Promise<HotKeys>} */
 export const getHotKeys = () => call("hotkeys");
 
-/** @type {(search: {database: number, text: string, type: string}, cursor: string) => Promise<KeyPage>} */
+/** @type {(search: Search, cursor: string) => Promise<KeyPage>} */
 export const searchKeys = ({ database, text, type }, cursor) =>
-  call(`keys?db=${database}&text=${encodeURIComponent(text)}&type=${type}&cursor=${cursor}`);
+  call(`keys?db=${database}&text=${encodeURIComponent(text)}&type=${encodeURIComponent(type)}&cursor=${cursor}`);
 
 /** @type {(cursor: string) => Promise<KeyPage>} */
 export const getConflicts = (cursor) => call(`conflicts?cursor=${cursor}`);
@@ -193,17 +234,13 @@ export const getKey = (id, cursor = "0") => call(`key?${keyQuery(id)}&cursor=${e
 export const getReplicas = (id) => call(`replicas?${keyQuery(id)}`);
 
 /**
- * Replaces the siblings that the token covers.
+ * Replaces the siblings that the page shows.
  * @param {KeyId} id
- * @param {string} token
+ * @param {KeyContents} shown
  * @param {number | Uint8Array} choice the index of the sibling to keep, or a new value
- * @returns {Promise<unknown>}
  */
-export function merge(id, token, choice) {
+export function merge(id, shown, choice) {
   const result = typeof choice === "number" ? { keep: choice } : { value: toBase64(choice) };
-  return call("merge", {
-    method: "POST",
-    headers: { "Content-Type": "application/json" },
-    body: JSON.stringify({ database: id.database, key: toBase64(id.key), token, ...result }),
-  });
+  const seen = { token: shown.token, expiryMillis: shown.merge?.expiryMillis };
+  return post("merge", { database: id.database, key: toBase64(id.key), ...seen, ...result });
 }

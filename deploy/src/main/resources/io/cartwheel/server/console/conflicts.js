@@ -4,17 +4,24 @@ import { getConflicts } from "./api.js";
 import { h } from "./dom.js";
 import { keyDetail } from "./key-detail.js";
 import { keyList } from "./key-list.js";
+import { conflictCount } from "./nodes.js";
 import { button, card, emptyState, pageHeading } from "./widgets.js";
 
 /** @returns {import("./route.js").Page} */
 export function conflictsPage() {
-  const list = keyList("conflicts", () => emptyState("No conflicts", "Every key has a single value."));
-  const reload = () => list.load(getConflicts);
+  const list = keyList(() => emptyState("No conflicts", "Every key has a single value."), { spansDatabases: true });
+  const reload = () => list.load(getConflicts, "#/conflicts?");
   const placeholder = emptyState(
     "Select a key to compare its siblings",
     "When two writes are concurrent, Cartwheel keeps both values until somebody merges them.",
   );
   const detail = keyDetail(placeholder, reload);
+
+  /**
+   * The number in the navigation's badge when the list was loaded.
+   * @type {number | null}
+   */
+  let listedCount = null;
   reload();
   return {
     element: h(
@@ -31,6 +38,12 @@ export function conflictsPage() {
     onRoute({ key }) {
       list.select(key);
       detail.show(key);
+    },
+    onCluster(cluster) {
+      if (conflictCount(cluster) !== listedCount) {
+        listedCount = conflictCount(cluster);
+        reload();
+      }
     },
   };
 }

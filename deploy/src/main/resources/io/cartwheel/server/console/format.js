@@ -50,5 +50,14 @@ export const dateAndTime = (millis) =>
 /** @param {number} millis since 1970 */
 export const preciseTime = (millis) => `${dateAndTime(millis)}.${String(millis % 1000).padStart(3, "0")}`;
 
+/** TYPE answers with the names of Redis's modules. */
+const TYPE_NAMES = new Map([
+  ["ReJSON-RL", "JSON"],
+  ["MBbloom--", "Bloom filter"],
+]);
+
+/** @param {string} type as TYPE answers */
+export const typeName = (type) => TYPE_NAMES.get(type) ?? type;
+
 /** @type {<T>(items: T[], value: (item: T) => number) => number} */
 export const sum = (items, value) => items.reduce((total, item) => total + value(item), 0);

@@ -2,8 +2,8 @@
 
 import { getKey, getReplicas } from "./api.js";
 import { hexDump, showBytes, utf8, wrapped } from "./bytes.js";
-import { h } from "./dom.js";
-import { duration, plural, size } from "./format.js";
+import { h, patch } from "./dom.js";
+import { duration, plural, size, typeName } from "./format.js";
 import { mergeForm } from "./merge.js";
 import { policyCard } from "./policy.js";
 import { replicasCard } from "./replicas.js";
@@ -72,10 +72,14 @@ export function keyDetail(placeholder, onMerged) {
 }
 
 /** @param {KeyContents} contents */
-const mergeOutcome = ({ siblings }) =>
-  siblings.length > 1
+function mergeOutcome({ type, siblings }) {
+  if (type !== "string") {
+    return notice("warning", "The merge is written, but the key has been deleted or replaced meanwhile.");
+  }
+  return siblings.length > 1
     ? notice("warning", "The merge is written. Another client wrote meanwhile, and its value was kept as a sibling.")
     : notice("ok", "The siblings are merged.");
+}
 
 /** @type {(id: KeyId, contents: KeyContents) => HTMLElement | null} */
 function facts(id, { type, ttlMillis, siblings, nouns, size: amount }) {
@@ -85,7 +89,7 @@ function facts(id, { type, ttlMillis, siblings, nouns, size: amount }) {
   return h(
     "p",
     { class: "facts" },
-    badge(type, "accent"),
+    badge(typeName(type), "accent"),
     siblings.length > 1 && badge(plural(siblings.length, "sibling"), "warning"),
     muted(nouns ? plural(amount, ...nouns) : size(amount)),
     muted(ttlMillis < 0 ? "no expiry" : `expires in ${duration(ttlMillis)}`),
@@ -142,27 +146,40 @@ function stringValue(value) {
   return h("div", {}, h("div", { class: "segmented" }, text, hex), block);
 }
 
-/** @type {(id: KeyId, contents: KeyContents) => HTMLElement} */
-function elements(id, { columns, rows, cursor }) {
-  /** @param {Bytes[]} cells */
-  const row = (cells) =>
-    h(
-      "tr",
-      {},
-      cells.map((cell) => h("td", {}, showBytes(cell))),
-    );
-  const shown = table(
+/**
+ * The rows of all pages so far. They get a column for their own expiry if any has one.
+ * @type {(columns: string[], pages: KeyContents[]) => HTMLElement}
+ */
+function elementsTable(columns, pages) {
+  const all = pages.flatMap(({ rows, rowTtlMillis }) => rows.map((cells, i) => ({ cells, ttl: rowTtlMillis[i] ?? -1 })));
+  const expires = all.some(({ ttl }) => ttl >= 0);
+  return table(
     "Contents",
-    columns.map((name) => h("th", {}, name)),
-    rows.map(row),
+    (expires ? [...columns, "Expires"] : columns).map((name) => h("th", {}, name)),
+    all.map(({ cells, ttl }) =>
+      h(
+        "tr",
+        {},
+        cells.map((cell) => h("td", {}, showBytes(cell))),
+        expires && h("td", {}, muted(ttl < 0 ? "–" : `in ${duration(ttl)}`)),
+      ),
+    ),
   );
+}
+
+/** @type {(id: KeyId, contents: KeyContents) => HTMLElement} */
+function elements(id, contents) {
+  const { columns, cursor } = contents;
+  const pages = [contents];
+  const shown = h("div", {}, elementsTable(columns, pages));
   const problem = h("div");
   let next = cursor;
   const more = button("Load more", async () => {
     more.disabled = true;
     try {
       const page = await getKey(id, next ?? "0");
-      shown.querySelector("tbody")?.append(...page.rows.map(row));
+      pages.push(page);
+      patch(shown, elementsTable(columns, pages));
       next = page.cursor;
       more.hidden = next === null;
       problem.replaceChildren();

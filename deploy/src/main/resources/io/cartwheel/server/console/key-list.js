@@ -3,7 +3,7 @@
 import { keyQuery } from "./api.js";
 import { isWhole, raw, showBytes } from "./bytes.js";
 import { h, patch } from "./dom.js";
-import { plural } from "./format.js";
+import { plural, typeName } from "./format.js";
 import { badge, button, failure, muted } from "./widgets.js";
 
 /** @import {KeyId, KeyPage, ListedKey} from "./api.js" */
@@ -14,16 +14,17 @@ const WANTED_KEYS = 50;
 const MAX_PAGES = 20;
 
 /**
- * @param {string} page the page that the keys link to
  * @param {() => Node} whenEmpty
+ * @param {{spansDatabases?: boolean}} [options]
  */
-export function keyList(page, whenEmpty) {
+export function keyList(whenEmpty, { spansDatabases = false } = {}) {
   const items = h("ul", { class: "key-list" });
   const status = h("div", { role: "status" });
   const more = button("Load more", () => loadMore());
 
   /** @type {{source: (cursor: string) => Promise<KeyPage>, keys: Map<string, ListedKey>, cursor: string} | null} */
   let listing = null;
+  let linkStart = "";
   let selected = "";
   more.hidden = true;
 
@@ -32,14 +33,14 @@ export function keyList(page, whenEmpty) {
 
   function renderItems() {
     const keys = [...(listing?.keys ?? [])];
-    const showsDatabase = page === "conflicts" && keys.some(([, { database }]) => database !== 0);
+    const showsDatabase = spansDatabases && keys.some(([, { database }]) => database !== 0);
     patch(
       items,
       keys.map(([query, { database, key, type }]) => {
         const link = isWhole(key)
-          ? { href: `#/${page}?${query}`, "aria-current": query === selected && "true" }
+          ? { href: `${linkStart}${query}`, "aria-current": query === selected && "true" }
           : { title: "This key is too long to be opened here" };
-        return h("li", {}, h("a", link, showBytes(key), showsDatabase && badge(`db ${database}`), type && badge(type)));
+        return h("li", {}, h("a", link, showBytes(key), showsDatabase && badge(`db ${database}`), type && badge(typeName(type))));
       }),
     );
   }
@@ -79,8 +80,12 @@ export function keyList(page, whenEmpty) {
 
   return {
     element: h("div", {}, items, h("footer", { class: "list-footer" }, status, more)),
-    /** @param {(cursor: string) => Promise<KeyPage>} source */
-    load(source) {
+    /**
+     * @param {(cursor: string) => Promise<KeyPage>} source
+     * @param {string} link what each key's link has before its database and name
+     */
+    load(source, link) {
+      linkStart = link;
       listing = { source, keys: new Map(), cursor: "0" };
       more.hidden = true;
       return loadMore();

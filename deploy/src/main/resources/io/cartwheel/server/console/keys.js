@@ -1,21 +1,34 @@
 // Keys: search, and the contents and replicas of one key.
 
 import { searchKeys } from "./api.js";
-import { h, patch } from "./dom.js";
+import { h } from "./dom.js";
+import { typeName } from "./format.js";
 import { keyDetail } from "./key-detail.js";
 import { keyList } from "./key-list.js";
 import { emptyState, pageHeading } from "./widgets.js";
 
-/** @returns {import("./route.js").Page} */
-export function keysPage() {
+/** @import {Search, Session} from "./api.js" */
+
+/**
+ * The start of a link to this page with a search. The database comes next, alone or with a key.
+ * @param {Search} search
+ */
+const linkStart = ({ text, type }) =>
+  `#/keys?${text && `text=${encodeURIComponent(text)}&`}${type && `type=${encodeURIComponent(type)}&`}`;
+
+/** @param {Search} search */
+const linkTo = (search) => `${linkStart(search)}db=${search.database}`;
+
+/** @type {(session: Session) => import("./route.js").Page} */
+export function keysPage(session) {
   const text = h("input", {
     type: "search",
     placeholder: "Part of a key, or user:*",
     "aria-label": "Key or pattern",
     spellcheck: "false",
   });
-  const type = h("select", { "aria-label": "Type" }, typeOptions([]));
-  const database = h("select", { "aria-label": "Database" }, databaseOptions(1));
+  const type = h("select", { "aria-label": "Type" }, typeOptions(session.types));
+  const database = h("select", { "aria-label": "Database" }, databaseOptions(session.databases));
   const form = h(
     "form",
     { class: "search", role: "search" },
@@ -24,17 +37,32 @@ export function keysPage() {
     type,
     h("button", { class: "primary" }, "Search"),
   );
-  const list = keyList("keys", () => emptyState("No keys found", "Try another pattern, type or database."));
+  const list = keyList(() => emptyState("No keys found", "Try another pattern, type or database."));
   const detail = keyDetail(
     emptyState("Select a key", "You will see its contents, and what each replica holds."),
     () => {},
   );
-  let hasSearched = false;
 
+  /** The link to the search whose keys are listed. */
+  let listed = "";
+
+  /** @param {Search} wanted */
+  function load(wanted) {
+    listed = linkTo(wanted);
+    text.value = wanted.text;
+    type.value = wanted.type;
+    database.value = String(wanted.database);
+    list.load((cursor) => searchKeys(wanted, cursor), linkStart(wanted));
+  }
+
+  /** A new search goes through the URL, so that a reload and Back find it again. */
   function search() {
-    const query = { database: Number(database.value), text: text.value, type: type.value };
-    hasSearched = true;
-    list.load((cursor) => searchKeys(query, cursor));
+    const wanted = { database: Number(database.value), text: text.value, type: type.value };
+    if (linkTo(wanted) === listed) {
+      load(wanted);
+    } else {
+      location.hash = linkTo(wanted);
+    }
   }
 
   form.addEventListener("submit", (event) => {
@@ -50,24 +78,18 @@ export function keysPage() {
       pageHeading("Keys", "Search and inspect the stored data."),
       h("div", { class: "list-and-detail" }, h("section", { class: "card" }, form, list.element), detail.element),
     ),
-    onRoute({ key }) {
-      if (!hasSearched) {
-        patch(database, databaseOptions((key?.database ?? 0) + 1));
-        database.value = String(key?.database ?? 0);
-        search();
+    onRoute({ key, search: wanted }) {
+      if (linkTo(wanted) !== listed) {
+        load(wanted);
       }
       list.select(key);
       detail.show(key);
-    },
-    onSession(session) {
-      patch(database, databaseOptions(session.databases));
-      patch(type, typeOptions(session.types));
     },
   };
 }
 
 /** @param {string[]} types */
-const typeOptions = (types) => [h("option", { value: "" }, "All types"), ...types.map((name) => h("option", {}, name))];
+const typeOptions = (types) => [h("option", { value: "" }, "All types"), ...types.map((name) => h("option", { value: name }, typeName(name)))];
 
 /** @param {number} databases */
 const databaseOptions = (databases) =>

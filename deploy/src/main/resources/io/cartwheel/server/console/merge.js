@@ -55,12 +55,15 @@ function editableText({ value }) {
 }
 
 /** @type {(id: KeyId, contents: KeyContents, afterMerge: () => void) => HTMLElement} */
-export function mergeForm(id, { siblings, token }, afterMerge) {
-  const choice = () => h("input", { type: "radio", name: "choice", required: true });
+export function mergeForm(id, contents, afterMerge) {
+  const { siblings } = contents;
+  const refusal = contents.merge?.refusal ?? null;
+  const disabled = refusal !== null;
+  const choice = () => h("input", { type: "radio", name: "choice", required: true, disabled });
   const keepChoices = siblings.map(choice);
   const editChoice = choice();
-  const editor = h("textarea", { rows: 4, spellcheck: "false", "aria-label": "Merged value" });
-  const submit = h("button", { class: "primary" }, "Merge siblings");
+  const editor = h("textarea", { rows: 4, spellcheck: "false", "aria-label": "Merged value", disabled });
+  const submit = h("button", { class: "primary", disabled }, "Merge siblings");
   const problem = h("div");
   const latest = Math.max(...siblings.map(({ timeMillis }) => timeMillis ?? 0));
   const values = withDifferences(siblings);
@@ -87,7 +90,7 @@ export function mergeForm(id, { siblings, token }, afterMerge) {
         "footer",
         {},
         h("label", {}, keepChoices[index] ?? null, "Keep this value"),
-        text !== null && button("Edit a copy", edit),
+        text !== null && !disabled && button("Edit a copy", edit),
       ),
     );
   });
@@ -98,7 +101,7 @@ export function mergeForm(id, { siblings, token }, afterMerge) {
     h("div", { class: "side-by-side" }, columns),
     h("section", { class: "panel" }, h("label", {}, editChoice, "Write a merged value"), editor),
     problem,
-    h("footer", {}, submit, muted("Replaces only the siblings shown here, and keeps the key's expiry.")),
+    h("footer", {}, submit, muted(refusal ?? "Replaces only the siblings shown here, and keeps the key's expiry.")),
   );
   editor.addEventListener("input", () => {
     editChoice.checked = true;
@@ -108,7 +111,7 @@ export function mergeForm(id, { siblings, token }, afterMerge) {
     submit.disabled = true;
     try {
       const kept = keepChoices.findIndex((radio) => radio.checked);
-      await merge(id, token ?? "", kept >= 0 ? kept : new TextEncoder().encode(editor.value));
+      await merge(id, contents, kept >= 0 ? kept : new TextEncoder().encode(editor.value));
       afterMerge();
     } catch (error) {
       problem.replaceChildren(failure("The merge failed", error));

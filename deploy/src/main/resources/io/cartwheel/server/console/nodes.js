@@ -17,7 +17,7 @@ export const members = (cluster) => inOrder(cluster.nodes.filter((node) => node.
 export const conflictCount = (cluster) => sum(cluster.nodes, (node) => node.status?.conflicts ?? 0);
 
 /** @param {ClusterNode} node */
-export const isRefilling = (node) => node.status?.reasons?.refilling !== undefined;
+export const isRefilling = (node) => node.status?.reasons.refilling !== undefined;
 
 /** @param {string} name */
 export const nodeLink = (name) => `#/ring?node=${encodeURIComponent(name)}`;

@@ -2,6 +2,8 @@ package io.cartwheel.server.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.resp.acl.Account;
 import io.cartwheel.server.http.Request.Exposure;
@@ -40,6 +42,11 @@ class AccessPolicyTest implements Authenticator {
   }
 
   @Override
+  public boolean hasNamedUsers() {
+    return true;
+  }
+
+  @Override
   public Account authenticate(Credentials credentials, InetSocketAddress client) {
     String expected =
         Map.of("default", password, "alice", "wonderland").getOrDefault(credentials.user(), "?");
@@ -56,15 +63,17 @@ class AccessPolicyTest implements Authenticator {
     return true;
   }
 
-  private int status(String method, Access access, Exposure exposure, String... headerLines) {
+  private Response refusal(String method, Access access, Exposure exposure, String... headerLines) {
     HttpHeaders headers = new DefaultHttpHeaders().set("Host", "localhost:8379");
     for (String line : headerLines) {
       headers.set(line.split(": ", 2)[0], line.split(": ", 2)[1]);
     }
-    Response refusal =
-        policy.refusal(
-            new Request(method, "/", headers, new byte[0], exposure, new InetSocketAddress(0)),
-            access);
+    return policy.refusal(
+        new Request(method, "/", headers, new byte[0], exposure, new InetSocketAddress(0)), access);
+  }
+
+  private int status(String method, Access access, Exposure exposure, String... headerLines) {
+    Response refusal = refusal(method, access, exposure, headerLines);
     return refusal == null ? ADMITTED : refusal.status();
   }
 
@@ -72,6 +81,7 @@ class AccessPolicyTest implements Authenticator {
   @CsvSource({
     // access, exposure, without a password set, with one set that the client lacks
     "PUBLIC, REMOTE_CLIENT, 200, 200",
+    "PAGE, REMOTE_CLIENT, 200, 200",
     "MONITORING, LOOPBACK_LISTENER, 200, 200",
     "MONITORING, LOOPBACK_CLIENT, 200, 401",
     "MONITORING, REMOTE_CLIENT, 403, 401",
@@ -85,6 +95,18 @@ class AccessPolicyTest implements Authenticator {
     password = "secret";
     assertEquals(withPassword, status("GET", access, exposure));
     assertEquals(ADMITTED, status("GET", access, exposure, "Authorization: Bearer secret"));
+  }
+
+  @Test
+  void everyClientButTheConsole_isChallenged() {
+    password = "secret";
+    Response toOthers = refusal("GET", Access.DATA, Exposure.REMOTE_CLIENT);
+    Response toConsole =
+        refusal("GET", Access.DATA, Exposure.REMOTE_CLIENT, "X-Requested-With: console");
+
+    assertEquals(List.of(401, 401), List.of(toOthers.status(), toConsole.status()));
+    assertTrue(toOthers.headers().containsKey("WWW-Authenticate"));
+    assertFalse(toConsole.headers().containsKey("WWW-Authenticate"));
   }
 
   @Test
