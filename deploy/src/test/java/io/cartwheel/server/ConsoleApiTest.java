@@ -394,6 +394,16 @@ class ConsoleApiTest {
   }
 
   @Test
+  void consolesOwnCommands_areNeitherSlowNorHot() throws IOException {
+    for (int i = 0; i < 100; i++) {
+      assertEquals(200, get("/api/key?key=only-browsed").status());
+    }
+
+    assertFalse(get("/api/slowlog").json().toString().contains(base64("only-browsed")));
+    assertFalse(get("/api/hotkeys").json().toString().contains(base64("only-browsed")));
+  }
+
+  @Test
   void slowLog_showsCommands_butNoPassword() throws IOException {
     client.line("AUTH hunter2");
     client.line("EXISTS slow");

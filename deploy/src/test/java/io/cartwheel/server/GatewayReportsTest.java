@@ -59,7 +59,9 @@ class GatewayReportsTest extends GatewayFixture {
               assertEquals("+OK", client.line("SET k v"));
               return HttpCall.get(asked.httpPort(), "/api/cluster").body().replace("\"", "");
             },
-            "name:shop-\\w+,reachable:true,requestsPerSecond:[1-9][^}]*clients:1,.*samples:.*requestsPerSecond:[1-9]");
+            "name:shop-\\w+,address:127.0.0.1:"
+                + busy.port()
+                + ",reachable:true,requestsPerSecond:[1-9][^}]*clients:1,.*samples:.*requestsPerSecond:[1-9]");
       }
     }
   }

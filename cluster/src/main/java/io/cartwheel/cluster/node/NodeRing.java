@@ -11,6 +11,7 @@ import io.cartwheel.cluster.inspect.UsageView;
 import io.cartwheel.cluster.membership.Membership;
 import io.cartwheel.cluster.membership.gossip.MembershipView;
 import io.cartwheel.cluster.ring.ClientSettings;
+import io.cartwheel.cluster.ring.DepartedGateway;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.MemberProfile;
 import io.cartwheel.cluster.ring.NodeName;
@@ -197,6 +198,16 @@ final class NodeRing implements RingView {
   }
 
   @Override
+  public List<DepartedGateway> departedGateways() {
+    return membership.leases().granted().roster().departed();
+  }
+
+  @Override
+  public boolean dismissGateway(String gateway) {
+    return membership.leases().granted().roster().dismiss(gateway);
+  }
+
+  @Override
   public List<NodeName> seedNodes() {
     return membership.seedNodes();
   }
@@ -208,8 +219,10 @@ final class NodeRing implements RingView {
 
   private Gateway describe(Member holder) {
     NodeVersions versions = membership.versions().of(holder.name());
+    String address = membership.leases().granted().roster().addressOf(holder.name());
     return new Gateway(
         holder,
+        address == null ? holder.respAddress() : address,
         ring.health().mayBeServing(holder.name()),
         versions == null ? 0 : versions.supported().newest(),
         membership.heartbeats().loadOf(holder.name()));

@@ -7,6 +7,7 @@ import io.cartwheel.cluster.inspect.FlushesView;
 import io.cartwheel.cluster.inspect.HotKeysView;
 import io.cartwheel.cluster.inspect.UsageView;
 import io.cartwheel.cluster.ring.ClientSettings;
+import io.cartwheel.cluster.ring.DepartedGateway;
 import io.cartwheel.cluster.ring.Load;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.MemberProfile;
@@ -79,6 +80,12 @@ public interface RingView {
 
   /** The gateways and former members that hold a lease from this node, in order of their names. */
   List<Gateway> gateways();
+
+  /** The gateways that have lately held a lease from this member, in order of their names. */
+  List<DepartedGateway> departedGateways();
+
+  /** Has this member count a gateway, by name or address, as lost no more; false if it did not. */
+  boolean dismissGateway(String gateway);
 
   /**
    * Whether {@link io.cartwheel.cluster.state.Condition#NO_LEASE} holds; cheap enough for every
@@ -165,8 +172,9 @@ public interface RingView {
       Load load) {}
 
   /**
+   * @param address as {@link DepartedGateway#address}
    * @param reachable false while it is silent, until its lease ends
    * @param newestVersion the newest cluster version that its release supports
    */
-  record Gateway(Member member, boolean reachable, int newestVersion, Load load) {}
+  record Gateway(Member member, String address, boolean reachable, int newestVersion, Load load) {}
 }

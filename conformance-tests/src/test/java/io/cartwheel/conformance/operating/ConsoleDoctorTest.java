@@ -34,9 +34,9 @@ class ConsoleDoctorTest {
     }
   }
 
-  private void openOverview(String login, TestNode node) {
+  private void openOverview(TestNode node) {
     browser.emulate(1360, 1100, "light");
-    browser.open("http://" + login + node.httpAddress() + "/#/overview");
+    browser.open("http://" + node.httpAddress() + "/#/overview");
   }
 
   /** Leaves the page before its node stops, whose silence the browser would log as errors. */
@@ -54,7 +54,8 @@ class ConsoleDoctorTest {
       cluster.nodes().forEach(TestNode::start);
       cluster.nodes().forEach(TestNode::awaitServing);
       assertEquals("+OK", asked.ask("ACL", "SETUSER", "viewer", "on", ">pw", "+info"));
-      openOverview("default:pw@", asked);
+      browser.openAs("default", "pw", "http://" + asked.httpAddress() + "/");
+      openOverview(asked);
       browser.awaitText("#health", HEALTHY);
 
       Files.writeString(file, "cartwheel.no-such-setting = 1");
@@ -67,7 +68,7 @@ class ConsoleDoctorTest {
 
       leave();
       try (Browser viewers = new Browser()) {
-        viewers.open("http://viewer:pw@" + asked.httpAddress() + "/#/overview");
+        viewers.openAs("viewer", "pw", "http://" + asked.httpAddress() + "/#/overview");
         viewers.awaitText("#health", "the doctor finds 1 failure.");
         viewers.awaitText("#doctor", "need the rights to INFO, CONFIG GET");
         assertFalse(viewers.texts("body").get(0).contains("have changed"));
@@ -75,7 +76,7 @@ class ConsoleDoctorTest {
       }
 
       Files.writeString(file, "");
-      openOverview("default:pw@", asked);
+      openOverview(asked);
       browser.awaitText("#health", HEALTHY);
       leave();
     }
@@ -90,7 +91,7 @@ class ConsoleDoctorTest {
       for (int i = 0; i < 20; i++) {
         assertEquals("+OK", asked.ask("SET", "key" + i, "value"));
       }
-      openOverview("", asked);
+      openOverview(asked);
       browser.awaitText("#health", HEALTHY);
       assertEquals(1, browser.count("#arrivals[hidden]"));
 

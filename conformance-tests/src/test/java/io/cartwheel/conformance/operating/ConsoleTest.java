@@ -49,6 +49,7 @@ class ConsoleTest {
     client.call("ZADD", "scores", "1.5", "ada", "2", "bob");
     client.call("XADD", "events", "1-1", "kind", "login");
     writeSiblings("basket", "book,pen", "book,lamp");
+    browser.openAs("default", PASSWORD, url("overview"));
   }
 
   @AfterAll
@@ -72,8 +73,11 @@ class ConsoleTest {
   }
 
   private static void open(String route) {
-    browser.open(
-        "http://default:" + PASSWORD + "@" + cluster.node(0).httpAddress() + "/#/" + route);
+    browser.open(url(route));
+  }
+
+  private static String url(String route) {
+    return "http://" + cluster.node(0).httpAddress() + "/#/" + route;
   }
 
   private static void writeSiblings(String key, String... values) throws IOException {
@@ -93,7 +97,7 @@ class ConsoleTest {
   void userWithoutInfo_browsesKeys_andIsToldWhatTheOverviewNeeds() throws IOException {
     client.call("ACL", "SETUSER", "shop", "on", ">pw", "~user:*", "+@all", "-@dangerous");
     try (Browser own = new Browser()) {
-      own.open("http://shop:pw@" + cluster.node(0).httpAddress() + "/#/keys");
+      own.openAs("shop", "pw", url("keys"));
       own.awaitText("#page", "user:1");
       Await.until("all databases", 60_000, () -> own.count("[aria-label=Database] option") == 16);
       assertEquals(List.of(), own.errors());
@@ -108,6 +112,7 @@ class ConsoleTest {
   @CsvSource({"1360, 900, light", "1360, 900, dark", "375, 1300, light"})
   void everyPage_loads_andFitsTheScreen(int width, int height, String scheme) throws IOException {
     browser.emulate(width, height, scheme);
+    client.call("TYPE", "user:1");
     Map<String, List<String>> expected =
         Map.of(
             "overview", List.of("#health", "The cluster is healthy: all 3 nodes are up."),
@@ -193,7 +198,7 @@ class ConsoleTest {
           () -> {
             application.call("HGET", "user:1", "name");
             return String.join(";", browser.texts("#gateways td"))
-                .matches("shop-1.*;\\d+\\.\\d+.*;1;[1-9].*;Up");
+                .matches("shop-1.*;Up;127.0.0.1:" + gateway.port() + ";\\d+\\.\\d+.*;1;[1-9].*");
           });
       browser.awaitText(".gateway-load", "req/s through 1 gateway");
       browser.awaitText("#health", "all 3 nodes are up");
@@ -204,7 +209,7 @@ class ConsoleTest {
         assertNothingOverflows();
       }
     } finally {
-      gateway.kill();
+      gateway.stop();
     }
 
     Await.until("the list is gone", 90_000, () -> browser.count("#gateways[hidden]") == 1);

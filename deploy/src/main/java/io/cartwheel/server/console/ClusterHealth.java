@@ -9,6 +9,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +51,33 @@ record ClusterHealth(Level level, String summary, List<String> findings) {
     return new ClusterHealth(
         own.severity() == Severity.UNAVAILABLE ? Level.CRITICAL : Level.WARNING,
         problems.get(0),
+        problems.subList(1, problems.size()));
+  }
+
+  /** The same with the gateways that cannot serve, whose applications no member can help. */
+  ClusterHealth withGateways(List<ClusterGateway> gateways) {
+    Map<String, List<String>> bySummary = new TreeMap<>();
+    for (ClusterGateway gateway : gateways) {
+      ClusterGateway.Problem problem = gateway.problem();
+      if (problem != null) {
+        bySummary
+            .computeIfAbsent(problem.summary(), _ -> new ArrayList<>())
+            .add(gateway.description());
+      }
+    }
+    if (bySummary.isEmpty()) {
+      return this;
+    }
+    List<String> problems = new ArrayList<>();
+    if (level != Level.OK) {
+      problems.add(summary);
+      problems.addAll(findings);
+    }
+    bySummary.forEach(
+        (state, names) -> problems.add(sentence("Gateway", names, gateways.size(), state + ".")));
+    return new ClusterHealth(
+        level == Level.OK ? Level.WARNING : level,
+        problems.getFirst(),
         problems.subList(1, problems.size()));
   }
 
@@ -128,15 +157,22 @@ record ClusterHealth(Level level, String summary, List<String> findings) {
   private static void add(
       List<String> problems, List<ClusterNode> members, Predicate<ClusterNode> such, String state) {
     List<String> names = members.stream().filter(such).map(ClusterNode::name).toList();
-    if (names.size() == 1) {
-      problems.add("Node " + names.get(0) + " is " + state);
-    } else if (names.size() > MAX_NAMES) {
-      problems.add(names.size() + " of " + members.size() + " nodes are " + state);
-    } else if (!names.isEmpty()) {
-      int last = names.size() - 1;
-      problems.add(
-          "Nodes %s and %s are %s"
-              .formatted(String.join(", ", names.subList(0, last)), names.get(last), state));
+    if (!names.isEmpty()) {
+      problems.add(sentence("Node", names, members.size(), state));
     }
+  }
+
+  /**
+   * @param total how many of the kind there are
+   */
+  private static String sentence(String kind, List<String> names, int total, String state) {
+    if (names.size() == 1) {
+      return "%s %s is %s".formatted(kind, names.getFirst(), state);
+    } else if (names.size() > MAX_NAMES) {
+      return "%s of %s %ss are %s"
+          .formatted(names.size(), total, kind.toLowerCase(Locale.ROOT), state);
+    }
+    String allButLast = String.join(", ", names.subList(0, names.size() - 1));
+    return "%ss %s and %s are %s".formatted(kind, allButLast, names.getLast(), state);
   }
 }

@@ -46,8 +46,7 @@ public final class Console {
   }
 
   public void addTo(Router router) {
-    Reports reports = new Reports(inspector);
-    ClusterStatus status = new ClusterStatus(node, reports, checkup);
+    ClusterStatus status = new ClusterStatus(node, new Reports(inspector), checkup);
     KeySearch search = new KeySearch(inspector, port);
     KeyContents contents = new KeyContents(port);
     Replicas replicas = new Replicas(node, inspector);
@@ -68,7 +67,7 @@ public final class Console {
     router.get(
         "/api/slowlog",
         Access.DATA,
-        json(keyWorkers, needing(() -> SlowCommands.of(node, reports), "SLOWLOG", "GET")));
+        json(keyWorkers, needing(() -> SlowCommands.of(node), "SLOWLOG", "GET")));
     router.get("/api/keys", Access.DATA, json(keyWorkers, search::keys));
     router.get("/api/conflicts", Access.DATA, json(keyWorkers, search::conflicts));
     router.get(
@@ -76,6 +75,7 @@ public final class Console {
     router.get("/api/key", Access.DATA, json(keyWorkers, contents::read));
     router.get("/api/replicas", Access.DATA, json(keyWorkers, replicas::compare));
     router.post("/api/merge", json(keyWorkers, merge::write));
+    router.post("/api/dismiss", json(keyWorkers, new Dismissal(port)::write));
   }
 
   /**

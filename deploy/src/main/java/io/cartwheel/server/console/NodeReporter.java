@@ -9,6 +9,7 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.state.NodeState;
 import io.cartwheel.cluster.transport.frame.TransportMetrics;
 import io.cartwheel.resp.command.CommandTable;
+import io.cartwheel.resp.command.PeerProbe.CommandTotals;
 import io.cartwheel.resp.command.Services;
 import io.cartwheel.resp.command.server.InfoSections;
 import io.cartwheel.resp.metrics.SlowLog;
@@ -58,6 +59,11 @@ public final class NodeReporter implements Inspector.Reporter {
       inspector.hintCounts(hints -> replyOnWorker(() -> statusReport(hints), reply));
     } else if (name.equals(Reports.SLOW_LOG)) {
       replyOnWorker(this::slowCommands, reply);
+    } else if (name.equals(Reports.COMMAND_TOTALS)) {
+      replyOnWorker(this::commandTotals, reply);
+    } else if (name.startsWith(Reports.DISMISSAL_OF)) {
+      String gateway = name.substring(Reports.DISMISSAL_OF.length());
+      reply.accept(Json.write(node.ring().dismissGateway(gateway)));
     } else if (name.equals(Reports.DETAILS) && node.ring().isGateway()) {
       replyOnWorker(() -> details(Map.of()), reply);
     } else if (name.equals(Reports.DETAILS)) {
@@ -88,7 +94,8 @@ public final class NodeReporter implements Inspector.Reporter {
     return Map.of(
         "name", gateway.member().name().value(),
         "reachable", yesOrNo(gateway.reachable()),
-        "newest-version", Integer.toString(gateway.newestVersion()));
+        "newest-version", Integer.toString(gateway.newestVersion()),
+        "address", gateway.address());
   }
 
   private static String yesOrNo(boolean value) {
@@ -135,7 +142,8 @@ public final class NodeReporter implements Inspector.Reporter {
         hints,
         node.ring().hints().isPaused(),
         metric(TransportMetrics.UNSAVED_SECRET) > 0,
-        CacheStatus.of(node.ring().admin().keyspaces().status().keyspaces(), this::metric));
+        CacheStatus.of(node.ring().admin().keyspaces().status().keyspaces(), this::metric),
+        GatewaySightings.of(node.ring()));
   }
 
   private NodeStatus status() {
@@ -169,6 +177,18 @@ public final class NodeReporter implements Inspector.Reporter {
       return ((Number) gauge.getValue()).longValue();
     }
     return metric instanceof Counting counter ? counter.getCount() : 0;
+  }
+
+  private List<CommandTotals> commandTotals() {
+    return node.frontMetrics().commands().stream()
+        .map(command ->
+            new CommandTotals(
+                command.name(),
+                command.calls().getCount(),
+                command.micros().getCount(),
+                command.rejected().getCount(),
+                command.failed().getCount()))
+        .toList();
   }
 
   private List<SlowCommand> slowCommands() {

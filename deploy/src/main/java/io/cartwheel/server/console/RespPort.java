@@ -1,5 +1,6 @@
 package io.cartwheel.server.console;
 
+import io.cartwheel.resp.server.LocalClient;
 import io.cartwheel.resp.server.RespServer;
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.RedisConnection;
@@ -23,11 +24,13 @@ record RespPort(RespServer server) {
   /** Connects as the user of a request. Any error reply ends the request, and is shown. */
   <T> T use(Request request, int database, Work<T> work) {
     Visitor visitor = request.visitor();
+    // Browsing must not push the applications' commands out of the slow log and the hot keys.
+    LocalClient user =
+        new LocalClient(visitor.account(), "console", visitor.address(), /* isProfiled= */ false);
     ServerUrl self =
         ServerUrl.ofThisNode(
             server.services().facts().respPort(),
-            timeoutMillis ->
-                server.connect(visitor.account(), "console", visitor.address(), timeoutMillis));
+            timeoutMillis -> server.connect(user, timeoutMillis));
     try (RedisConnection client = RedisConnection.connect(self, TIMEOUT_MILLIS)) {
       if (database != 0) {
         Preview.whole(client, "SELECT", database);

@@ -8,12 +8,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the frame around the pages needs to know, and any user may.
  *
  * @param isSignedIn false for a visitor who is the default user for lack of credentials
  * @param missingRights by page, the command that the user may not run
+ * @param dismissalRefusal why the user cannot dismiss a lost gateway here; null if it can
  */
 @NullMarked
 record Session(
@@ -21,6 +23,7 @@ record Session(
     boolean isSignedIn,
     Map<String, String> missingRights,
     boolean seesFindings,
+    @Nullable String dismissalRefusal,
     int databases,
     List<String> types) {
 
@@ -49,6 +52,7 @@ record Session(
         !visitor.isAnonymous(),
         missing,
         DOCTORS_COMMANDS.stream().allMatch(words -> visitor.may(words.toArray())),
+        Dismissal.refusal(node, visitor),
         node.config().databases(),
         DataTypes.ALL.stream().map(DataType::name).toList());
   }

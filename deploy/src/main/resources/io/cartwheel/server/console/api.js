@@ -41,6 +41,17 @@ import { storedLogin } from "./login.js";
  */
 
 /**
+ * @typedef {object} Gateway One that holds a lease, or one that is lost.
+ * @property {string} name
+ * @property {string | null} address
+ * @property {boolean} reachable
+ * @property {number} requestsPerSecond
+ * @property {NodeStatus | null} status
+ * @property {{label: string, summary: string} | null} problem Null if it serves all requests.
+ * @property {number | null} lostMillis
+ */
+
+/**
  * @typedef {object} Sample The traffic of all nodes in one interval.
  * @property {number} timeMillis
  * @property {number} requestsPerSecond
@@ -64,7 +75,7 @@ import { storedLogin } from "./login.js";
  * @property {number | null} keys
  * @property {Health} health
  * @property {ClusterNode[]} nodes
- * @property {Pick<ClusterNode, "name" | "reachable" | "requestsPerSecond" | "status">[]} gateways
+ * @property {Gateway[]} gateways
  * @property {Site | null} site
  * @property {HintBacklog[]} hints
  * @property {{moved: number, left: number, millis: number, waitingFor: string[]}} moves
@@ -79,6 +90,7 @@ import { storedLogin } from "./login.js";
  * @property {boolean} isSignedIn
  * @property {Record<string, string>} missingRights By page, the command that the user may not run.
  * @property {boolean} seesFindings
+ * @property {string | null} dismissalRefusal
  * @property {number} databases
  * @property {string[]} types
  */
@@ -232,6 +244,9 @@ export const getKey = (id, cursor = "0") => call(`key?${keyQuery(id)}&cursor=${e
 
 /** @type {(id: KeyId) => Promise<Replicas>} */
 export const getReplicas = (id) => call(`replicas?${keyQuery(id)}`);
+
+/** @param {string} gateway */
+export const dismissGateway = (gateway) => post("dismiss", { gateway });
 
 /**
  * Replaces the siblings that the page shows.

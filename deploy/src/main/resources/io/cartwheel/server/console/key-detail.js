@@ -151,7 +151,9 @@ function stringValue(value) {
  * @type {(columns: string[], pages: KeyContents[]) => HTMLElement}
  */
 function elementsTable(columns, pages) {
-  const all = pages.flatMap(({ rows, rowTtlMillis }) => rows.map((cells, i) => ({ cells, ttl: rowTtlMillis[i] ?? -1 })));
+  const all = pages.flatMap(({ rows, rowTtlMillis }) =>
+    rows.map((cells, i) => ({ cells, ttl: rowTtlMillis[i] ?? -1 })),
+  );
   const expires = all.some(({ ttl }) => ttl >= 0);
   return table(
     "Contents",

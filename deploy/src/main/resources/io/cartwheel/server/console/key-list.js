@@ -40,7 +40,11 @@ export function keyList(whenEmpty, { spansDatabases = false } = {}) {
         const link = isWhole(key)
           ? { href: `${linkStart}${query}`, "aria-current": query === selected && "true" }
           : { title: "This key is too long to be opened here" };
-        return h("li", {}, h("a", link, showBytes(key), showsDatabase && badge(`db ${database}`), type && badge(typeName(type))));
+        return h(
+          "li",
+          {},
+          h("a", link, showBytes(key), showsDatabase && badge(`db ${database}`), type && badge(typeName(type))),
+        );
       }),
     );
   }

@@ -89,7 +89,10 @@ export function keysPage(session) {
 }
 
 /** @param {string[]} types */
-const typeOptions = (types) => [h("option", { value: "" }, "All types"), ...types.map((name) => h("option", { value: name }, typeName(name)))];
+const typeOptions = (types) => [
+  h("option", { value: "" }, "All types"),
+  ...types.map((name) => h("option", { value: name }, typeName(name))),
+];
 
 /** @param {number} databases */
 const databaseOptions = (databases) =>

@@ -141,7 +141,7 @@ function render() {
   if (session) {
     shown?.page.onSession?.(session);
   }
-  if (cluster) {
+  if (cluster && session) {
     const { level, summary } = cluster.health;
     patch(
       byId("identity"),
@@ -150,7 +150,7 @@ function render() {
       muted(`via ${cluster.self}`),
       muted(`version ${cluster.version}`),
     );
-    shown?.page.onCluster?.(cluster);
+    shown?.page.onCluster?.(cluster, session);
   } else {
     patch(byId("identity"));
   }
@@ -158,10 +158,10 @@ function render() {
 
 /** @param {unknown} error */
 function showOffline(error) {
-    const age = cluster ? ` The page shows the state at ${timeOfDay(cluster.timeMillis)}.` : "";
-    const reason = error instanceof Error ? error.message : error;
-    patch(byId("offline"), notice("critical", `No update: ${reason}.${age} Any other node serves this console too.`));
-    document.body.classList.add("offline");
+  const age = cluster ? ` The page shows the state at ${timeOfDay(cluster.timeMillis)}.` : "";
+  const reason = error instanceof Error ? error.message : error;
+  patch(byId("offline"), notice("critical", `No update: ${reason}.${age} Any other node serves this console too.`));
+  document.body.classList.add("offline");
 }
 
 /**
@@ -229,6 +229,12 @@ byId("account").addEventListener("click", ({ target }) => {
     showSignIn(true);
   } else if (action === "sign-out") {
     signOut();
+  }
+});
+// A link to the page behind the sign-in form changes no hash.
+byId("navigation").addEventListener("click", ({ target }) => {
+  if (isSigningIn && target instanceof Element && target.closest("a")?.hash === location.hash) {
+    showSignIn(false);
   }
 });
 addEventListener("hashchange", navigate);

@@ -40,8 +40,9 @@ export function stateOf(node) {
  * A member's rate covers only its own clients, so a list of members needs this note beside it.
  * @param {Cluster} cluster
  */
-export function gatewayLoad({ gateways }) {
-  const rate = sum(gateways, (gateway) => (gateway.reachable ? gateway.requestsPerSecond : 0));
+export function gatewayLoad(cluster) {
+  const gateways = cluster.gateways.filter((gateway) => gateway.reachable);
+  const rate = sum(gateways, (gateway) => gateway.requestsPerSecond);
   const text = `Plus ${shortCount(rate)} req/s through ${plural(gateways.length, "gateway")}`;
   return gateways.length > 0 && h("p", { class: "caption gateway-load" }, text);
 }

@@ -5,6 +5,7 @@ import { chart } from "./chart.js";
 import { doctorCard } from "./doctor.js";
 import { h, patch } from "./dom.js";
 import { count, latency, plural, shortCount, size, sum } from "./format.js";
+import { gatewaysCard } from "./gateways.js";
 import { conflictCount, gatewayLoad, members, nodeLink, stateOf } from "./nodes.js";
 import { badge, card, emptyState, icon, muted, pageHeading, table } from "./widgets.js";
 
@@ -20,7 +21,7 @@ export function overviewPage() {
   const arrivals = h("div", { id: "arrivals", hidden: true });
   const figures = h("div", { class: "figures" });
   const nodes = h("div");
-  const gateways = h("div", { id: "gateways" });
+  const gateways = gatewaysCard();
   const site = h("div", { id: "site" });
   const caches = h("div", { id: "caches" });
   const charts = [
@@ -50,20 +51,19 @@ export function overviewPage() {
       doctor.element,
       arrivals,
       h("div", { class: "two-columns" }, ...charts.map(({ element }) => element), nodes),
-      gateways,
+      gateways.element,
       site,
       caches,
     ),
     onSession: doctor.refresh,
-    onCluster(cluster) {
+    onCluster(cluster, session) {
       patch(health, healthBanner(cluster.health));
       patch(figures, mainFigures(cluster));
       const arriving = arrivalsCard(cluster);
       arrivals.hidden = arriving === null;
       patch(arrivals, arriving);
       patch(nodes, nodesCard(cluster));
-      gateways.hidden = cluster.gateways.length === 0;
-      patch(gateways, gateways.hidden ? [] : gatewaysCard(cluster));
+      gateways.show(cluster.gateways, session);
       site.hidden = cluster.site === null;
       patch(site, cluster.site ? siteCard(cluster.site) : []);
       caches.hidden = cluster.caches.length === 0;
@@ -127,18 +127,6 @@ function cachesCard({ caches }) {
     return h("tr", {}, cells);
   });
   return card("Caches", muted("Hits since the nodes started"), table("Caches", headings, rows));
-}
-
-/** @param {Cluster} cluster */
-function gatewaysCard({ gateways }) {
-  const headings = ["Gateway", "Release", "Clients", "Requests per second", "State"].map((text) => h("th", {}, text));
-  const rows = gateways.map(({ name, reachable, requestsPerSecond, status }) => {
-    const state = reachable ? badge("Up", "ok") : badge("Silent", "warning");
-    const texts = [name, status?.version ?? "–", status ? count(status.clients) : "–", shortCount(requestsPerSecond)];
-    const cells = [...texts, state].map((content) => h("td", {}, content));
-    return h("tr", {}, cells);
-  });
-  return card("Gateways", muted("They serve clients, and store no data"), table("Gateways", headings, rows));
 }
 
 /** @param {Site} own */

@@ -12,7 +12,7 @@ import { fromLatin1 } from "./bytes.js";
  * @property {() => void} [onShown] called once the element is in the document
  * @property {(route: Route) => void} [onRoute] called at once, and when the parameters change
  * @property {(session: Session) => void} [onSession] called with each poll, whatever the user's rights
- * @property {(cluster: Cluster) => void} [onCluster] called with each new state of the cluster
+ * @property {(cluster: Cluster, session: Session) => void} [onCluster] called with each new state of the cluster
  * @property {() => void} [dispose]
  */
 

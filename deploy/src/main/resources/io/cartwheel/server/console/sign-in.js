@@ -68,6 +68,10 @@ export function account({ user, isSignedIn }) {
   const canSignOut = storedLogin() !== null;
   return [
     h("div", {}, muted(isSignedIn ? "Signed in as" : "Not signed in, acting as"), " ", h("strong", {}, user)),
-    h("button", { type: "button", "data-action": canSignOut ? "sign-out" : "sign-in" }, canSignOut ? "Sign out" : "Sign in"),
+    h(
+      "button",
+      { type: "button", "data-action": canSignOut ? "sign-out" : "sign-in" },
+      canSignOut ? "Sign out" : "Sign in",
+    ),
   ];
 }

@@ -2,7 +2,6 @@ package io.cartwheel.server.console;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.cartwheel.cluster.node.DrainAdmin;
 import io.cartwheel.cluster.site.Site;
 import io.cartwheel.cluster.site.SiteAdmin;
 import io.cartwheel.cluster.state.Condition;
@@ -88,12 +87,9 @@ class ClusterHealthTest {
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
-      value = {
-        DrainAdmin.DRAINED + "| drained for maintenance.",
-        DrainAdmin.WARMING_UP + "| warming up after a start."
-      })
-  void drainedNode_isAWarning_atItselfAndAtOthers(String state, String text) {
-    NodeStatus drained = status(state, Map.of());
+      value = {"DRAINED | drained for maintenance.", "WARMING_UP | warming up after a start."})
+  void drainedNode_isAWarning_atItselfAndAtOthers(Condition condition, String text) {
+    NodeStatus drained = status("why", Map.of(condition.code(), "why"));
     List<ClusterNode> nodes = nodes(2, 0);
     nodes.add(new ClusterNode("n2", "", "member", true, false, 1, 0, 0, 0, drained, null));
     ClusterHealth expected = new ClusterHealth(Level.WARNING, "Node n2 is " + text, List.of());
@@ -141,5 +137,45 @@ class ClusterHealthTest {
     nodes.add(nodeWith(Condition.KEYS_WITHOUT_QUORUM));
 
     assertEquals("Nodes n0 and n1 are down.", ClusterHealth.of(nodes, NodeState.OK).summary());
+  }
+
+  private static Reports.StatusReport report(NodeStatus status, GatewaySightings gateways) {
+    return new Reports.StatusReport(
+        status, Traffic.NONE, Map.of(), false, false, List.of(), gateways);
+  }
+
+  private static Reports.StatusReport memberThatHasLost(String name, String... accountedFor) {
+    GatewaySightings.Lost lost = new GatewaySightings.Lost(name, "10.0.0.1:6379", 5);
+    return report(WELL, new GatewaySightings(List.of(lost), List.of(accountedFor)));
+  }
+
+  @Test
+  void gateway_isLostUnlessAnotherMemberAccountsForIt() {
+    List<ClusterGateway> gateways =
+        ClusterGateway.all(
+            List.of(),
+            List.of(memberThatHasLost("a"), memberThatHasLost("b", "a"), report(WELL, null)));
+
+    assertEquals(
+        new ClusterHealth(
+            Level.WARNING, "Gateway b at 10.0.0.1:6379 is gone without a clean stop.", List.of()),
+        ClusterHealth.of(nodes(3, 0), NodeState.OK).withGateways(gateways));
+  }
+
+  @Test
+  void gatewayThatCannotServe_isAProblem() {
+    NodeStatus cutOff = status("why", Map.of(Condition.NO_QUORUM.code(), "why"));
+    List<ClusterGateway> gateways =
+        ClusterGateway.all(
+            List.of(
+                new Reports.GatewayStatus("a", "h:1", true, 0, report(cutOff, null)),
+                new Reports.GatewayStatus("b", "h:2", true, 0, report(WELL, null)),
+                new Reports.GatewayStatus("c", null, false, 0, null)),
+            List.of());
+
+    assertEquals("No quorum", gateways.get(0).problem().label());
+    assertEquals(
+        List.of("Gateway a at h:1 is cut off from a quorum.", "Gateway c is silent."),
+        ClusterHealth.of(nodes(3, 1), NodeState.OK).withGateways(gateways).findings());
   }
 }

@@ -22,6 +22,38 @@ public interface PeerProbe {
   void gatewayReports(Consumer<List<GatewayReport>> done);
 
   /**
+   * Has all reachable members dismiss a lost gateway, and tells whether any had it.
+   *
+   * @param gateway its name or address
+   */
+  void dismissGateway(String gateway, Consumer<Boolean> done);
+
+  /** Collects the slow logs of the members and of this node's gateways, the latest entry first. */
+  void slowCommands(Consumer<Gathered<SlowCommand>> done);
+
+  /** Adds up INFO commandstats of the same nodes, the command with the most time first. */
+  void commandTotals(Consumer<Gathered<CommandTotals>> done);
+
+  /** What the nodes have answered, and the names of those that have not. */
+  record Gathered<T>(List<T> items, List<String> silentNodes) {}
+
+  /** An entry of a node's slow log. */
+  record SlowCommand(
+      String node, long timeMillis, long micros, List<byte[]> words, String client) {}
+
+  /** As a line of INFO commandstats. */
+  record CommandTotals(String name, long calls, long micros, long rejected, long failed) {
+    public CommandTotals plus(CommandTotals other) {
+      return new CommandTotals(
+          name,
+          calls + other.calls,
+          micros + other.micros,
+          rejected + other.rejected,
+          failed + other.failed);
+    }
+  }
+
+  /**
    * What a gateway says about itself. Members relay it, because a gateway usually listens only on
    * its own machine.
    *

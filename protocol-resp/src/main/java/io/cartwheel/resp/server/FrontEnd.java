@@ -4,7 +4,6 @@ import io.cartwheel.cluster.environment.ChannelLoop;
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.memory.MemoryUse;
 import io.cartwheel.resp.acl.AccessControl;
-import io.cartwheel.resp.acl.Account;
 import io.cartwheel.resp.command.CommandTable;
 import io.cartwheel.resp.command.FunctionStore;
 import io.cartwheel.resp.command.Rights;
@@ -196,11 +195,12 @@ public final class FrontEnd {
   }
 
   /** The same for a connection from within the process, which is logged in from the start. */
-  boolean openAs(Account account, String name, Channel channel, int loop) {
+  boolean openAs(LocalClient client, Channel channel, int loop) {
     Session session = start(channel, loop, services);
     if (session != null) {
-      session.client().login().become(account);
-      session.client().name(name);
+      session.client().login().become(client.account());
+      session.client().name(client.name());
+      session.client().setProfiled(client.isProfiled());
       session.shedding().exempt();
     }
     return session != null;

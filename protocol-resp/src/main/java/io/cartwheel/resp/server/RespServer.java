@@ -3,7 +3,6 @@ package io.cartwheel.resp.server;
 import io.cartwheel.cluster.transport.loop.Io;
 import io.cartwheel.cluster.transport.loop.NettyLoops;
 import io.cartwheel.cluster.transport.tls.TlsAcceptor;
-import io.cartwheel.resp.acl.Account;
 import io.cartwheel.resp.command.CommandTable;
 import io.cartwheel.resp.command.ServerConfig;
 import io.cartwheel.resp.command.ServerFacts;
@@ -226,15 +225,10 @@ public final class RespServer implements AutoCloseable {
    * Opens a connection from within the process. It counts against {@code maxclients}. Not to be
    * called on a loop.
    *
-   * @param account whose rights it has
-   * @param name as CLIENT SETNAME gives it
-   * @param client the address of whoever it works for, as CLIENT LIST and the logs show it
    * @param timeoutMillis after which a read or write that makes no progress fails
    */
-  public LocalConnection connect(
-      Account account, String name, InetSocketAddress client, long timeoutMillis)
-      throws IOException {
-    PipeChannel channel = new PipeChannel(client, backend.facts().respPort());
+  public LocalConnection connect(LocalClient client, long timeoutMillis) throws IOException {
+    PipeChannel channel = new PipeChannel(client.address(), backend.facts().respPort());
     CompletableFuture<Boolean> opened = new CompletableFuture<>();
     channel
         .pipeline()
@@ -243,7 +237,7 @@ public final class RespServer implements AutoCloseable {
               @Override
               protected void initChannel(PipeChannel registered) {
                 int loop = loops.of(channel.eventLoop()).index();
-                opened.complete(!closed && frontEnd.openAs(account, name, channel, loop));
+                opened.complete(!closed && frontEnd.openAs(client, channel, loop));
               }
             });
     if (closed || !loops.group().register(channel).awaitUninterruptibly().isSuccess()) {

@@ -50,6 +50,21 @@ public final class FakeProcess implements NodeProcess {
       public void gatewayReports(Consumer<List<GatewayReport>> done) {
         done.accept(List.of());
       }
+
+      @Override
+      public void dismissGateway(String gateway, Consumer<Boolean> done) {
+        done.accept(false);
+      }
+
+      @Override
+      public void slowCommands(Consumer<Gathered<SlowCommand>> done) {
+        done.accept(new Gathered<>(List.of(), List.of()));
+      }
+
+      @Override
+      public void commandTotals(Consumer<Gathered<CommandTotals>> done) {
+        done.accept(new Gathered<>(List.of(), List.of()));
+      }
     };
   }
 

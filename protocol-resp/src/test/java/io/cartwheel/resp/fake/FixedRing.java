@@ -12,6 +12,7 @@ import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.ClientSettings;
 import io.cartwheel.cluster.ring.ConflictPage;
+import io.cartwheel.cluster.ring.DepartedGateway;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.Load;
 import io.cartwheel.cluster.ring.Member;
@@ -275,6 +276,16 @@ public final class FixedRing implements RingView {
   @Override
   public List<Gateway> gateways() {
     return List.of();
+  }
+
+  @Override
+  public List<DepartedGateway> departedGateways() {
+    return List.of();
+  }
+
+  @Override
+  public boolean dismissGateway(String gateway) {
+    return false;
   }
 
   @Override

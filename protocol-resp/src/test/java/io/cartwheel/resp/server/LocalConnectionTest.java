@@ -30,7 +30,8 @@ class LocalConnectionTest {
 
   private LocalConnection connect() throws IOException {
     InetSocketAddress client = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    return server.server.connect(Account.NODE, "job", client, 10_000);
+    return server.server.connect(
+        new LocalClient(Account.NODE, "job", client, /* isProfiled= */ true), 10_000);
   }
 
   private static void exchange(LocalConnection connection, String request, String reply)

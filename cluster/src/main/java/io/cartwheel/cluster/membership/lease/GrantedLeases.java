@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A member's side of the gateways' leases; {@link OwnLease} is the other. A node that has left the
@@ -61,6 +62,8 @@ public final class GrantedLeases {
   /** When the gateways that are not forgotten yet have lost their links. */
   private final Map<NodeName, Long> departedNanos = new TreeMap<>();
 
+  private final GatewayRoster roster = new GatewayRoster();
+
   private boolean isSuspended;
   private volatile List<Member> holders = List.of();
   private volatile NodeNames fenced = NodeNames.NONE;
@@ -76,6 +79,11 @@ public final class GrantedLeases {
   /** The gateways that hold a lease, silent ones too; from any thread. */
   public List<Member> holders() {
     return holders;
+  }
+
+  /** From any thread. */
+  public GatewayRoster roster() {
+    return roster;
   }
 
   /** A holder that does not answer, and may yet wake with old rows; from any thread. */
@@ -129,6 +137,9 @@ public final class GrantedLeases {
   void onDisconnected(NodeName peer, long nowNanos) {
     if (isSeatless(peer)) {
       departedNanos.put(peer, nowNanos);
+      Lease lease = leases.get(peer);
+      long heardNanos = lease == null ? nowNanos : lease.renewedNanos;
+      roster.onDisconnected(peer, reports.isStopping(peer), heardNanos, nowNanos);
     }
     connected.remove(peer);
     leases.remove(peer);
@@ -157,8 +168,22 @@ public final class GrantedLeases {
     return false;
   }
 
+  /**
+   * Enters the holder of a new lease in the roster, unless it is a former member.
+   *
+   * @param observedAddress as {@link io.cartwheel.cluster.transport.Network.Links#observedAddress}
+   */
+  public void onLeaseBegun(NodeName peer, @Nullable String observedAddress, long nowNanos) {
+    Member holder = Objects.requireNonNull(connected.get(peer));
+    if (holder.isGateway()) {
+      String peerAddress = Objects.requireNonNullElse(observedAddress, holder.peerAddress());
+      roster.onLeaseBegun(peer, peerAddress, holder.respAddress(), nowNanos);
+    }
+  }
+
   /** Ends the leases that have run out, and returns the gateways that are to be forgotten. */
   public List<NodeName> onTick(long nowNanos) {
+    roster.onTick(nowNanos);
     for (Member holder : holders) {
       Lease lease = Objects.requireNonNull(leases.get(holder.name()));
       // Only the failure detector can tell the holder's silence from a pause of this node.
@@ -190,6 +215,7 @@ public final class GrantedLeases {
     Set<NodeName> unleased = new TreeSet<>(departedNanos.keySet());
     if (view.isOutside()) {
       leases.clear();
+      roster.clear();
     } else {
       connected.keySet().stream().filter(this::isSeatless).forEach(unleased::add);
       view.seats().stream()

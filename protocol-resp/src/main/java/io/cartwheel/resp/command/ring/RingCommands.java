@@ -39,7 +39,8 @@ public final class RingCommands {
                     + " | REPLACE node node | WEIGHT node weight | PLAN | COMMIT | CLEAR | RETIRE"
                     + " | TRANSFERS | HINTS [PAUSE | RESUME | DROP node [CONFIRM]]"
                     + " | EXPLAIN key [field] | CONFLICTS [cursor [COUNT count]]"
-                    + " | HOTKEYS [COUNT count] | GATEWAYS"
+                    + " | HOTKEYS [COUNT count] | SLOWLOG [COUNT count] | COMMANDSTATS"
+                    + " | GATEWAYS | DISMISS gateway"
                     + " | SYNC | REPAIR [node] | COMPACT | SCRUB | IMPORT action | KEYSPACE action"
                     + " | DRAIN | UNDRAIN | OKTOSTOP [node] | UPGRADE action | SITE action"
                     + " | FLUSH action | READONLY | HELP")
@@ -67,7 +68,10 @@ public final class RingCommands {
                     ExplainCommand.spec(),
                     ConflictsCommand.spec(),
                     HotKeysCommand.spec(),
+                    ProfileCommands.slowLogSpec(),
+                    ProfileCommands.commandStatsSpec(),
                     GatewaysCommand.spec(),
+                    DismissCommand.spec(),
                     change("join", 3)
                         .arguments("node")
                         .build(
@@ -191,6 +195,12 @@ public final class RingCommands {
                                 "HOTKEYS [COUNT <count>]",
                                 "Return the busiest keys of the last minute in the whole cluster, with"
                                     + " their reads and writes.",
+                                "SLOWLOG [COUNT <count>]",
+                                "Return the latest slow commands of all members and gateways.",
+                                "COMMANDSTATS",
+                                "Return the calls and the time of each command, summed over all members and gateways.",
+                                "DISMISS <gateway>",
+                                "End the warning about a lost gateway; its name, or its address.",
                                 "JOIN <node>",
                                 "Plan to make a waiting node a member; its name, or an address.",
                                 "LEAVE <node>",

@@ -127,13 +127,14 @@ final class InfoCommand {
     List<String> lines = new ArrayList<>();
     for (RingView.Gateway gateway : gateways) {
       lines.add(
-          "gateway%s:name=%s,reachable=%s,newest-version=%s,requests-per-second=%s\r\n"
+          "gateway%s:name=%s,reachable=%s,newest-version=%s,requests-per-second=%s,address=%s\r\n"
               .formatted(
                   lines.size(),
                   gateway.member().name(),
                   gateway.reachable() ? "yes" : "no",
                   gateway.newestVersion(),
-                  gateway.load().requestsPerSecond()));
+                  gateway.load().requestsPerSecond(),
+                  gateway.address()));
     }
     return new Reply.Verbatim("# Gateways\r\n" + String.join("", lines));
   }

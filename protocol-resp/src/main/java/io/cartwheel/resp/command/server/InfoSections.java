@@ -2,6 +2,7 @@ package io.cartwheel.resp.command.server;
 
 import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.ring.ClusterIdentity;
+import io.cartwheel.cluster.ring.DepartedGateway;
 import io.cartwheel.cluster.ring.KeyCount;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;
@@ -14,6 +15,7 @@ import io.cartwheel.resp.command.ServerFacts;
 import io.cartwheel.resp.command.ServerMode;
 import io.cartwheel.resp.command.Services;
 import io.cartwheel.resp.command.backup.LatestBackup;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -217,6 +219,7 @@ public final class InfoSections {
     for (int i = 0; i < refused.size(); i++) {
       fields.put("refused_peer" + i, describe(refused.get(i)));
     }
+    putDepartedGateways(ring.departedGateways(), fields);
     fields.put("partitions", ownership == null ? 0 : ownership.partitions());
     NodeState state = ring.state().snapshot();
     fields.put("state", Objects.requireNonNullElse(state.unreadyReason(), "ok"));
@@ -235,6 +238,23 @@ public final class InfoSections {
     fields.putAll(sample.metricFields());
     fields.putAll(services.frontMetrics().siblingReplies.fields());
     return fields;
+  }
+
+  private static void putDepartedGateways(
+      List<DepartedGateway> departed, Map<String, Object> fields) {
+    List<String> stopped = new ArrayList<>();
+    int lost = 0;
+    for (DepartedGateway gateway : departed) {
+      if (gateway.isLost()) {
+        fields.put(
+            "lost_gateway" + lost++,
+            "name=%s,address=%s,lost-ms=%s"
+                .formatted(gateway.name(), gateway.address(), gateway.agoMillis()));
+      } else {
+        stopped.add(gateway.name().value());
+      }
+    }
+    fields.put("stopped_gateways", String.join(",", stopped));
   }
 
   private static String describe(RefusedPeer peer) {

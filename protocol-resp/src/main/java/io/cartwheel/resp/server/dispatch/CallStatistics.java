@@ -114,7 +114,7 @@ final class CallStatistics {
 
   private boolean isSlow(long micros) {
     long slowMicros = services.config().slowLogMicros();
-    return slowMicros >= 0 && micros >= slowMicros;
+    return slowMicros >= 0 && micros >= slowMicros && client.isProfiled();
   }
 
   private void log(List<byte[]> words, long micros) {

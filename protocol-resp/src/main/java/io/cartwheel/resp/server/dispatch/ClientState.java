@@ -51,6 +51,7 @@ public final class ClientState implements Client, Receiver {
   private volatile String libraryVersion = "";
   private String lastCommand = "NULL";
   private volatile boolean noTouch;
+  private boolean isProfiled = true;
   private boolean wantsSnapshotOnly;
   private @Nullable UnsyncedPages unsyncedPages;
   private volatile boolean noEvict;
@@ -259,6 +260,15 @@ public final class ClientState implements Client, Receiver {
   @Override
   public void name(String value) {
     name = value;
+  }
+
+  /** Whether its commands can enter the slow log and the hot keys. */
+  boolean isProfiled() {
+    return isProfiled;
+  }
+
+  public void setProfiled(boolean value) {
+    isProfiled = value;
   }
 
   boolean hasLibraryInfo() {

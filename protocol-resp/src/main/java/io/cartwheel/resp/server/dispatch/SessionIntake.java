@@ -112,7 +112,9 @@ public final class SessionIntake {
   }
 
   private void arrive(PendingCall next) {
-    hotKeys.onCommand(next.keys(), !next.spec().has("readonly"), scheduler.time.nanos());
+    if (client.isProfiled()) {
+      hotKeys.onCommand(next.keys(), !next.spec().has("readonly"), scheduler.time.nanos());
+    }
     if (Refusals.isQueued(next.spec(), client)) {
       queue(next);
       return;
