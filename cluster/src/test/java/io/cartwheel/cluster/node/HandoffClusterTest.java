@@ -337,7 +337,9 @@ class HandoffClusterTest {
       List<Integer> owners = owners(cluster, key);
       kill(cluster, owners.get(2));
       assertNull(cluster.set(owners.get(0), key, "v0").failure());
+      cluster.await(() -> !hints(cluster).isEmpty(), "hint");
       assertEquals(List.of(key + " for n" + owners.get(2)), hints(cluster));
+
       cluster.time.advanceMillis(25_000);
       // The others have it by now; for who is still away a new hint is there.
       assertEquals(List.of(key + " for n" + owners.get(2)), hints(cluster));
@@ -377,6 +379,7 @@ class HandoffClusterTest {
       List<Integer> owners = owners(cluster, key);
       kill(cluster, owners.get(2));
       assertNull(cluster.set(owners.get(0), key, "v0").failure());
+      cluster.await(() -> !hints(cluster).isEmpty(), "hint");
       NodeName gone = new NodeName("n" + owners.get(2));
       long dropped = 0;
       for (int m = 0; m < cluster.size(); m++) {

@@ -127,7 +127,9 @@ final class TestServer implements AutoCloseable {
   /** VERSION asks for the cluster version, as a command does that needs a feature. */
   private static Commands.Catalogue catalogue() {
     CommandSpec version =
-        CommandSpec.command("version", 1)
+        CommandSpec.command("version", 2)
+            .flags("readonly")
+            .key("RO")
             .build("", Handler.local(call -> Reply.integer(call.clusterVersion())));
     return Commands.forNode(
         new PooledThreads(), () -> ServerFacts.DEFAULT_REDIS_VERSION, List.of(version));
