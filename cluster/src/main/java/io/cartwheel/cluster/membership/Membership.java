@@ -64,6 +64,27 @@ public final class Membership {
     return events;
   }
 
+  /** Whether the node has an older data directory, and does not serve yet; from any thread. */
+  public boolean awaitsRaise() {
+    return parts.raise.isPending();
+  }
+
+  /** The members that hold up that raise; from any thread. */
+  public List<NodeName> awaitedByRaise() {
+    return parts.raise.awaited();
+  }
+
+  /**
+   * Dials the members only to learn their releases, and makes the {@link VersionRaise}.
+   *
+   * @param startServices run on an I/O thread afterwards
+   */
+  public void raiseVersion(Network.Links opened, Runnable startServices) {
+    parts.links.open(opened);
+    parts.addresses.dialAll(opened);
+    parts.raise.start(startServices);
+  }
+
   /** What is known now; from any thread. */
   public MembershipView view() {
     return parts.views.current();

@@ -33,6 +33,7 @@ final class Views {
   private final Clock clock;
   private final Supplier<Keyspaces> configured;
   private final Leases leases;
+  private final VersionRaise raise;
   private Keyspaces lastConfigured;
   private volatile MembershipView current;
 
@@ -42,7 +43,9 @@ final class Views {
       Reachability reachability,
       Clock clock,
       Supplier<Keyspaces> configured,
-      Leases leases) {
+      Leases leases,
+      VersionRaise raise) {
+    this.raise = raise;
     this.leases = leases;
     this.self = self;
     this.bootstrap = bootstrap;
@@ -88,7 +91,7 @@ final class Views {
         last != null && last.table() == table && last.seats().equals(seats)
             ? last.digest()
             : RingDigest.of(seats, table, last == null ? RingDigest.NONE : last.digest()),
-        bootstrap.notReadyReason(),
+        raise.isPending() ? raise.reason() : bootstrap.notReadyReason(),
         reachable,
         reachable.inOrder().isEmpty() ? Long.MIN_VALUE : metNanos(last),
         all.stream().map(Member::name).allMatch(n -> n.equals(self) || reachable.contains(n)),

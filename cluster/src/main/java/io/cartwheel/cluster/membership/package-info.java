@@ -12,7 +12,8 @@
  * sums up what is known, and the shards see that through {@code MemberRing} and {@code
  * MemberHealth}. {@code MembershipLog} tells the operator. {@code PeerGate} keeps out nodes of
  * other clusters, and {@code CopyDetector} notices an old copy of this node's directory. {@code
- * AutoJoin} admits waiting nodes, by the rules of {@code DirectChange}.
+ * AutoJoin} admits waiting nodes, by the rules of {@code DirectChange}. {@code VersionRaise} holds
+ * a node with an older directory back until {@code RaiseRule} lets it serve.
  *
  * <p>May import {@code shard}, {@code time}, {@code transport}'s port and the floors below. Start
  * with {@link io.cartwheel.cluster.membership.Membership}.

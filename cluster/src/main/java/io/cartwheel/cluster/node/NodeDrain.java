@@ -142,7 +142,9 @@ final class NodeDrain implements DrainAdmin {
     isCommanded = true;
     isWanted = drained;
     isWarmingUp = false;
-    parts.mark.set(drained);
+    if (!parts.membership.awaitsRaise()) {
+      parts.mark.set(drained);
+    }
     waiting.add(done);
     if (!isChanging) {
       onReached(isDrained);

@@ -3,6 +3,7 @@ package io.cartwheel.cluster.node;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.format.NodeVersions;
 import io.cartwheel.cluster.membership.Membership;
 import io.cartwheel.cluster.membership.gossip.MembershipView;
@@ -50,9 +51,11 @@ final class NodeUpgrade implements UpgradeAdmin {
     metrics.register(NodeMetrics.UPGRADE_PENDING, (Gauge<Integer>) () -> isPending() ? 1 : 0);
   }
 
-  /** A node without a ring has no version to finalize. */
+  /** A node that does not serve has no version to finalize. */
   private boolean isPending() {
-    return membership.view().table() != null && status().state() != State.FINALIZED;
+    return membership.view().table() != null
+        && !membership.awaitsRaise()
+        && status().state() != State.FINALIZED;
   }
 
   @Override
@@ -63,6 +66,10 @@ final class NodeUpgrade implements UpgradeAdmin {
   @Override
   public Status status() {
     List<MemberStatus> members = members();
+    if (membership.awaitsRaise()) {
+      return new Status(
+          State.RAISING, DataFormat.OLDEST_SERVED, members, membership.awaitedByRaise());
+    }
     int required = highest(members, known -> known.stored().required());
     if (required > active() || members.stream().anyMatch(member -> isBehind(member, required))) {
       List<NodeName> awaited = lacking(members, known -> known.stored().required() >= required);

@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 public interface UpgradeAdmin {
   /** How far an upgrade is. */
   enum State {
+    /** This node has an older directory, which it raises once the members run its release. */
+    RAISING,
     /** No member's build is known to support a later version than the active one. */
     FINALIZED,
     /** Some members' builds support a later version, but not all. */

@@ -29,7 +29,7 @@ public enum Condition {
       Severity.UNAVAILABLE,
       "No ring",
       "outside a ring",
-      "Start all its seeds, or join it to the ring; its log has the details."),
+      "Start all its seeds, join it to the ring, or finish the upgrade; its log has the details."),
   NO_LEASE(
       Severity.UNAVAILABLE,
       "No lease",

@@ -3,7 +3,10 @@ package io.cartwheel.resp.simulate;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.cartwheel.cluster.format.DataFormat;
+import io.cartwheel.cluster.format.VersionRange;
 import io.cartwheel.cluster.kit.VirtualNetwork;
+import io.cartwheel.cluster.membership.stored.Build;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
@@ -15,6 +18,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 @NullMarked
 @Tag("slow")
 class LostSeedsTest extends ScalingFixture {
+  /** Its clusters have a version that an empty node must learn before it is let in. */
+  private static final Build LATER_BUILD =
+      new Build(new VersionRange(1, DataFormat.OLDEST_SERVED + 1), version -> true);
+
   @Test
   void memberWhoseSeedsHaveLeft_refillsFromThoseWhoDialIt() {
     refillWithoutSeeds(0);
@@ -27,7 +34,11 @@ class LostSeedsTest extends ScalingFixture {
   }
 
   private void refillWithoutSeeds(int seed) {
-    startWith(seed, 6);
+    prepareSix(seed, 3, true);
+    range(0, 6).forEach(node -> node.build = LATER_BUILD);
+    startNodes(0, 6);
+    awaitMembers(0, 6);
+    writeKeys();
     range(0, 3).forEach(node -> at(node).expect("RING RETIRE", "+OK"));
     awaitMembers(3, 6);
     range(0, 3).forEach(SimulatedNode::kill);

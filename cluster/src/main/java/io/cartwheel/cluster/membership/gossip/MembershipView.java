@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param lasting those of them that are not leaving
  * @param table null while there is none
  * @param digest of seats and table
- * @param notReadyReason why there is none, in one line, or null
+ * @param notReadyReason why there is none, or why it is not used yet, in one line; or null
  * @param reachable the peers that can be reached; this node is not among them
  * @param metNanos as {@link io.cartwheel.cluster.shard.PeerHealth#metNanos}
  * @param isWhole whether every member can be reached

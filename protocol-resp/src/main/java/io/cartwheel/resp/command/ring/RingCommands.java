@@ -287,7 +287,8 @@ public final class RingCommands {
     return Reply.OK;
   }
 
-  private static Reply scrub(Call call) {
+  private static Reply scrub(Call call) throws ReplyException {
+    call.services().ownership();
     call.services().ring().scrub();
     return Reply.OK;
   }
