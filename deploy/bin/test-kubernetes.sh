@@ -1,10 +1,8 @@
 # shellcheck shell=bash
 # Sourced by deploy/bin/test after test-tools.sh: installs what conformance-tests/src/test/kubernetes makes a cluster of.
-: "${home:?}"
+: "${home:?}" "${previous_release:?}"
 
 kubernetes_version=1.34.3
-# The last release without a chart, whose manifests and image KubernetesTest upgrades: 1.6.0.
-release_before_chart=404f66e5c3c379ad8196eba9c948077b3111e704
 
 install_kubernetes() {
   conda_install kubernetes/programs kubelet "kubernetes-server=$kubernetes_version" \
@@ -15,7 +13,7 @@ install_kubernetes() {
   make_kubernetes_root machine minbase containerd runc containernetworking-plugins iptables conntrack iproute2 catatonit
   # The image of the applications, and of the pods' first process.
   make_kubernetes_root application extract base-files dash python3 python3-redis catatonit
-  package_release "$release_before_chart" kubernetes/release
+  package_release "$previous_release" kubernetes/release
 }
 
 make_kubernetes_root() { # name, variant of mmdebstrap, packages...

@@ -8,8 +8,8 @@ redis_version=7.4.7
 kvrocks_version=2.14.0
 etcd_version=3.4.16
 
-# The release whose Debian package SystemdClusterTest upgrades: 1.6.0.
-previous_release=404f66e5c3c379ad8196eba9c948077b3111e704
+# The release that SystemdClusterTest and KubernetesTest upgrade: 1.7.0.
+previous_release=3a2995240755ffc103b63facddf105a90de377db
 
 exists() { compgen -G "$1" >/dev/null; }
 

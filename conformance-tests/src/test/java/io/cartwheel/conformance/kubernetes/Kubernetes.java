@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A Kubernetes with the machines n1 to n6 in three zones, which reach only each other. They have
- * this build's image as {@code localhost/cartwheel:test}, and that of 1.6.0. Scripts run in the
+ * this build's image as {@code localhost/cartwheel:test}, and that of 1.7.0. Scripts run in the
  * cluster's network, in a directory with a copy of the archive's {@code deploy}.
  */
 final class Kubernetes {
@@ -24,7 +24,7 @@ final class Kubernetes {
   static final String REPOSITORY = "localhost/cartwheel";
   static final Path SCRIPTS = Path.of("src/test/kubernetes").toAbsolutePath();
 
-  /** The unpacked archive of 1.6.0. */
+  /** The unpacked archive of 1.7.0. */
   static final Path OLD_ARCHIVE =
       Distribution.CHECKOUT.resolve(".cartwheel/kubernetes/release/cartwheel");
 
@@ -60,7 +60,7 @@ final class Kubernetes {
       Job.run(
           SCRIPTS.resolve("images.sh").toString(),
           DIRECTORY.toString(),
-          "1.6.0=" + OLD_ARCHIVE,
+          "1.7.0=" + OLD_ARCHIVE,
           "test=" + Distribution.unpacked());
       holder = new Job(List.of(CLUSTER, "start", DIRECTORY.toString(), Integer.toString(MACHINES)));
       holder.awaitOutput("all machines are ready");

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.TestMethodOrder;
  * or doubled an increment.
  *
  * <p>The methods are steps on one Kubernetes. Each of the chart's steps can run right after {@code
- * install}, and the upgrade from 1.6.0 by itself.
+ * install}, and the upgrade from 1.7.0 by itself.
  */
 @Tag("long")
 @Tag("kubernetes")
@@ -67,11 +67,11 @@ class KubernetesTest {
 
   @Test
   @Order(1)
-  void manifestsOf160_areUpgradedByTheNewOnes_whichScaleWithoutLoss() throws Exception {
+  void manifestsOf170_areUpgradedByTheNewOnes_whichScaleWithoutLoss() throws Exception {
     Installation cluster = Installation.ofManifests(kubernetes);
     kubernetes.enterNamespace("older");
     kubernetes.read("cp -RT '%s/deploy' old".formatted(Kubernetes.OLD_ARCHIVE));
-    setImage("old", "1.6.0");
+    setImage("old", "1.7.0");
     type(Manual.blockWith("kubectl apply -k").replace("deploy/", "old/"));
     cluster.awaitSettled(3);
     applications.start(false);

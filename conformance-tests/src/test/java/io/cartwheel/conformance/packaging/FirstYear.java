@@ -111,7 +111,6 @@ final class FirstYear {
     hosts.await(3, "sudo cartwheel ring upgrade finalize");
   }
 
-  /** Its units were enabled while they were in /lib. */
   void rebootUpgradedHost() throws Exception {
     operator.awaitWholeCluster();
 

@@ -22,12 +22,15 @@ final class GatewayUpgrade implements AutoCloseable {
   private static final int WAIT_MILLIS = 120_000;
 
   private final String name;
+  private final PreviousRelease release;
   private final List<TestNode> members;
   private final List<TestNode> gateways;
   private final List<StrictLoad> loads = new ArrayList<>();
 
-  /** All nodes have the jars of a release. The members run, and the gateways do not yet. */
-  GatewayUpgrade(String name, List<TestNode> members, List<TestNode> gateways) {
+  /** All nodes have the jars of the release. The members run, and the gateways do not yet. */
+  GatewayUpgrade(
+      String name, PreviousRelease release, List<TestNode> members, List<TestNode> gateways) {
+    this.release = release;
     this.name = name;
     this.members = members;
     this.gateways = gateways;
@@ -48,8 +51,10 @@ final class GatewayUpgrade implements AutoCloseable {
     sites.forEach(GatewayUpgrade::start);
 
     upgrade();
-    String refusal = members.get(0).ask("RING", "UPGRADE", "FINALIZE");
-    assertTrue(refusal.matches("-ERR cannot finalize .*" + other.name + ".*"), refusal);
+    if (release.needsFinalization()) {
+      String refusal = members.get(0).ask("RING", "UPGRADE", "FINALIZE");
+      assertTrue(refusal.matches("-ERR cannot finalize .*" + other.name + ".*"), refusal);
+    }
     other.upgrade();
     for (GatewayUpgrade site : sites) {
       site.finalizeUpgrade();
@@ -93,28 +98,40 @@ final class GatewayUpgrade implements AutoCloseable {
   /** The clients move from the old gateway to the new one, and use both for a while. */
   private void upgrade() throws IOException {
     for (TestNode member : members) {
-      member.awaitSafeToStop();
-      member.stop();
-      load().awaitProgress();
-      member.withOwnClasses().start().awaitServing();
-      members.forEach(TestNode::awaitSafeToStop);
-      assertGatewaysExchangeMessages();
+      if (member == members.getLast()) {
+        // Without a ring the release announces cluster version 1, and here meets only new members.
+        restartMember(member, member::deleteData);
+      }
+      restartMember(member, member::withOwnClasses);
     }
-    upgradeGateway(gateways.get(1));
+    // Likewise a gateway of the release, which announces version 5 at each start.
+    restartGateway(gateways.get(1));
+    restartGateway(gateways.get(1).withOwnClasses());
     StrictLoad atOldGateway = load();
     startClientsAt(1);
     atOldGateway.stopAndVerify(gateways);
-    upgradeGateway(gateways.get(0));
+    restartGateway(gateways.get(0).withOwnClasses());
   }
 
-  private void upgradeGateway(TestNode gateway) throws IOException {
+  private void restartMember(TestNode member, Runnable whileStopped) throws IOException {
+    member.awaitSafeToStop();
+    member.stop();
+    load().awaitProgress();
+    whileStopped.run();
+    member.start().awaitServing();
+    members.forEach(TestNode::awaitSafeToStop);
+    assertGatewaysExchangeMessages();
+  }
+
+  private void restartGateway(TestNode gateway) throws IOException {
     gateway.stop();
-    awaitWritable(gateway.withOwnClasses().start());
+    awaitWritable(gateway.start());
     assertGatewaysExchangeMessages();
   }
 
   private void finalizeUpgrade() throws IOException {
-    awaitAtMembers("RING UPGRADE STATUS", "state=ready");
+    awaitAtMembers(
+        "RING UPGRADE STATUS", release.needsFinalization() ? "state=ready" : "state=finalized");
     assertEquals("+OK", members.get(0).ask("RING", "UPGRADE", "FINALIZE"));
     awaitAtMembers(
         "RING UPGRADE STATUS", "version=" + DataFormat.SUPPORTED.newest() + " state=finalized");

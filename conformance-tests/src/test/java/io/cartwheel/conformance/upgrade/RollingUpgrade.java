@@ -62,7 +62,8 @@ final class RollingUpgrade {
   }
 
   void finalizeUpgrade() throws IOException {
-    PreviousRelease.awaitStatus(cluster, "version=" + release.clusterVersion + " state=ready");
+    String state = release.needsFinalization() ? "ready" : "finalized";
+    PreviousRelease.awaitStatus(cluster, "version=" + release.clusterVersion + " state=" + state);
     underLoad(load -> PreviousRelease.finalizeUpgrade(cluster));
   }
 

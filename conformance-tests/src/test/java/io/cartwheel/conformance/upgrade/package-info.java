@@ -1,2 +1,2 @@
-/** Rolling upgrades, and the data of earlier releases. Start with {@code ReleaseUpgradeTest}. */
+/** Upgrades, and the data of earlier releases. Start with {@code LatestReleaseUpgradeTest}. */
 package io.cartwheel.conformance.upgrade;

@@ -3,8 +3,8 @@ package io.cartwheel.conformance.upgrade;
 import static io.cartwheel.conformance.upgrade.RollingUpgrade.SCANNED;
 import static io.cartwheel.conformance.upgrade.RollingUpgrade.SCANNED_KEYS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.conformance.faults.KillTest;
 import io.cartwheel.conformance.injection.FaultyCluster;
 import io.cartwheel.conformance.kit.Await;
@@ -21,14 +21,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * The rolling upgrade from release 1.0.0 to this build, under clients that accept no error. The
- * finalized cluster then uses each new feature.
+ * The upgrade from release 1.0.0 to this build, through a stop of all nodes. Clients go on with
+ * what they have stored, and the cluster then uses each feature that 1.0.0 lacks.
  */
 @Tag("long")
 @Tag("upgrade")
 @Timeout(1_200)
-class ReleaseUpgradeTest {
-  private static final int SITE_PORT_OFFSET = 3_000;
+class FullStopUpgradeTest {
   private static final String CACHE_SIZE = "200kb";
 
   private final TestCluster cluster = TestCluster.prepare(3, KillTest.PATIENT);
@@ -40,21 +39,18 @@ class ReleaseUpgradeTest {
   }
 
   @Test
-  void upgradeRollbackAndFinalize_failNoRequestAtTheOtherNodes() throws Exception {
+  void clusterOfTheFirstVersion_keepsItsData_andGetsAllFeatures() throws Exception {
     PreviousRelease.V1_0_0.start(cluster);
     assertEquals(":41", cluster.node(0).ask("INCRBY", "transactional:old", "41"));
     assertEquals(":41", cluster.node(0).ask("INCRBY", "linearizable:old", "41"));
     RollingUpgrade rolling = new RollingUpgrade(cluster, PreviousRelease.V1_0_0, List.of(""));
     rolling.underLoad(load -> {});
 
-    for (int node = 0; node < cluster.size(); node++) {
-      rolling.upgrade(node);
-    }
-    rolling.rollBack(1);
-    rolling.upgrade(1);
-    assertJsonWritesAnswer("-ERR JSON needs cluster version 2");
-    rolling.finalizeUpgrade();
-    assertJsonWritesAnswer("+OK");
+    cluster.nodes().forEach(TestNode::stop);
+    cluster.nodes().forEach(node -> node.withOwnClasses().start());
+    FaultyCluster.awaitWhole(cluster);
+    PreviousRelease.awaitStatus(cluster, "version=" + DataFormat.OLDEST_SERVED + " ");
+    rolling.underLoad(load -> PreviousRelease.finalizeUpgrade(cluster));
     useJson();
     useLevel("transactional");
     useLevel("linearizable");
@@ -66,19 +62,6 @@ class ReleaseUpgradeTest {
     }
     rolling.verify(cluster);
     rolling.assertRollbackIsRefused(cluster.node(0).without("site."));
-  }
-
-  private void assertJsonWritesAnswer(String expected) {
-    String script = "return redis.pcall('JSON.SET', 'document', '$', '1')";
-    for (TestNode node : cluster.nodes()) {
-      for (String reply :
-          List.of(
-              node.ask("JSON.SET", "document", "$", "1"),
-              node.ask("EVAL", script, "1", "document"),
-              node.ask("EVAL", script, "0"))) {
-        assertTrue(reply.startsWith(expected), reply);
-      }
-    }
   }
 
   private void useJson() {
@@ -122,22 +105,15 @@ class ReleaseUpgradeTest {
     for (TestNode node : cluster.nodes()) {
       node.awaitSafeToStop();
       node.stop();
-      asSite("east", node).start();
+      NearSites.asSite("east", node).start();
       FaultyCluster.awaitWhole(cluster);
     }
     try (TestCluster other = TestCluster.prepare(1, KillTest.PATIENT)) {
       TestNode east = cluster.node(0);
-      TestNode west = asSite("west", other.node(0)).start().awaitServing();
+      TestNode west = NearSites.asSite("west", other.node(0)).start().awaitServing();
       PreviousRelease.awaitStatus(other, "state=finalized");
       KeyspaceAdmin.set(other.nodes(), "lru:", "MAX-SIZE", CACHE_SIZE);
-      String id = west.ask("RING", "SITE", "STATUS").replaceFirst("(?s).*? id=(\\w+).*", "$1");
-      assertEquals(
-          "+OK", east.ask("RING", "SITE", "ADD", "west", id, siteAddress(west), "SIBLINGS"));
-      assertEquals("+OK", west.ask("RING", "SITE", "JOIN", siteAddress(east), "SIBLINGS"));
-      Await.until(
-          "the new site is filled",
-          120_000,
-          () -> west.ask("RING", "SITE", "STATUS").contains("state=active local=yes"));
+      NearSites.link(east, west);
       for (int i = 0; i < SCANNED_KEYS; i++) {
         assertEquals("$5 value", west.ask("GET", SCANNED + i));
       }
@@ -145,14 +121,5 @@ class ReleaseUpgradeTest {
       Await.until(
           "the write has crossed", 60_000, () -> east.ask("GET", SCANNED + 0).equals("$4 west"));
     }
-  }
-
-  private static TestNode asSite(String name, TestNode node) {
-    return node.with(
-        "site.name=" + name, "site.secret=shared", "site.port=" + (node.port() + SITE_PORT_OFFSET));
-  }
-
-  private static String siteAddress(TestNode node) {
-    return "127.0.0.1:" + (node.port() + SITE_PORT_OFFSET);
   }
 }
