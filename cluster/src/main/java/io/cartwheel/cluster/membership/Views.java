@@ -100,7 +100,17 @@ final class Views {
             ? last.keyspaces()
             : change.inEffect(lastConfigured),
         isOutside ? NodeNames.NONE : gatewaysBeside(names),
-        isOutside);
+        isOutside,
+        seats.stream().filter(this::isWaiting).toList());
+  }
+
+  /**
+   * The seat of a stopped node stays. Deleting it would take a new version of the seat, which at a
+   * member that is cut off could outrank the node's admission by the others.
+   */
+  private boolean isWaiting(MemberState seat) {
+    return seat.status() == MemberState.Status.WAITING
+        && (seat.isChanging() || reachability.reachable().contains(seat.name()));
   }
 
   private long metNanos(@Nullable MembershipView last) {

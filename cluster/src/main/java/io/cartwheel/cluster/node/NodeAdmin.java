@@ -48,6 +48,11 @@ record NodeAdmin(
   }
 
   @Override
+  public List<MemberState> waitingSeats() {
+    return membership.view().waiting();
+  }
+
+  @Override
   public void say(MemberState state, Runnable done) {
     control.execute(() -> membership.say(state, done));
   }

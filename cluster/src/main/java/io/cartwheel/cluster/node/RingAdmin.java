@@ -20,6 +20,12 @@ public interface RingAdmin {
   /** All nodes that are known, members or not, in order of their names. */
   List<MemberState> seats();
 
+  /**
+   * Those that wait to join, without the unreachable ones for which no change is planned. A gateway
+   * reaches none.
+   */
+  List<MemberState> waitingSeats();
+
   /** How many copies the keyspace with the most of them keeps. */
   int copies();
 

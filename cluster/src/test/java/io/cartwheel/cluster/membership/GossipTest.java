@@ -172,7 +172,8 @@ class GossipTest {
           formation.keyspaces(),
           SimulatedMember.KEYSPACES,
           NodeNames.NONE,
-          false);
+          false,
+          List.of());
     }
 
     @Override

@@ -143,7 +143,8 @@ public final class NodeReporter implements Inspector.Reporter {
         node.ring().hints().isPaused(),
         metric(TransportMetrics.UNSAVED_SECRET) > 0,
         CacheStatus.of(node.ring().admin().keyspaces().status().keyspaces(), this::metric),
-        GatewaySightings.of(node.ring()));
+        GatewaySightings.of(node.ring()),
+        node.ring().admin().waitingSeats().stream().map(seat -> seat.name().value()).toList());
   }
 
   private NodeStatus status() {

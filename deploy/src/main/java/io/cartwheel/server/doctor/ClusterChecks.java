@@ -82,7 +82,7 @@ final class ClusterChecks {
               name + " waits to join the ring",
               "Run cartwheel ring join "
                   + Shell.quote(name)
-                  + " and cartwheel ring commit, or stop the node."));
+                  + " and cartwheel ring commit, or stop the node. If its join is planned already, cartwheel ring clear cancels that."));
     }
     String silence = survey.silent().get(name);
     if (silence != null) {

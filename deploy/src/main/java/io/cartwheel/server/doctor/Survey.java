@@ -10,12 +10,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -95,7 +97,19 @@ public record Survey(
       nodes.removeIf(NodeReport::isGateway);
     }
     nodes.sort(Comparator.comparing(NodeReport::name));
-    return new Survey(ring, nodes, silent, gateways);
+    return new Survey(withWaitingNodes(ring, nodes), nodes, silent, gateways);
+  }
+
+  /** Only members see which nodes wait to join, and the ring may be a gateway's. */
+  private static List<Fields> withWaitingNodes(List<Fields> ring, List<NodeReport> nodes) {
+    Set<String> listed = ring.stream().map(line -> line.text("name")).collect(Collectors.toSet());
+    Stream<Fields> waiting =
+        nodes.stream()
+            .flatMap(node -> Stream.of(node.info().text("waiting_nodes").split(",", -1)))
+            .filter(name -> !name.isEmpty() && !listed.contains(name))
+            .distinct()
+            .map(name -> new Fields(Map.of("name", name, "status", "waiting")));
+    return Stream.concat(ring.stream(), waiting).toList();
   }
 
   private static NodeReport ask(Fields member, Connector connector) throws IOException {

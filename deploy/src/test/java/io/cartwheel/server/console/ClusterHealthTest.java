@@ -141,7 +141,7 @@ class ClusterHealthTest {
 
   private static Reports.StatusReport report(NodeStatus status, GatewaySightings gateways) {
     return new Reports.StatusReport(
-        status, Traffic.NONE, Map.of(), false, false, List.of(), gateways);
+        status, Traffic.NONE, Map.of(), false, false, List.of(), gateways, List.of());
   }
 
   private static Reports.StatusReport memberThatHasLost(String name, String... accountedFor) {

@@ -52,6 +52,11 @@ public final class FixedAdmin implements RingAdmin {
   }
 
   @Override
+  public List<MemberState> waitingSeats() {
+    return seats().stream().filter(seat -> seat.status() == MemberState.Status.WAITING).toList();
+  }
+
+  @Override
   public int copies() {
     return 3;
   }

@@ -16,16 +16,17 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The addresses that a node dials: those of the seeds and of all members. A member that has moved
- * dials the others; but two that have both moved find each other only through a third. So does a
- * gateway, which nobody can dial, while DNS gives it a member's former IP address. On the control
- * loop.
+ * The addresses that a node dials: those of the seeds, of all members, and of the nodes that wait
+ * to join, to see whether they still run. A member that has moved dials the others; but two that
+ * have both moved find each other only through a third. So does a gateway, which nobody can dial,
+ * while DNS gives it a member's former IP address. On the control loop.
  */
 public final class DialledAddresses {
   /** While members are missing, one peer is asked for them in so many ticks. */
   private static final int TICKS_PER_QUESTION = 10;
 
   private final NodeName self;
+  private final boolean isGateway;
   private final List<String> addresses;
 
   /** Where peers see the missing members. Another machine may get such an IP address later. */
@@ -33,8 +34,9 @@ public final class DialledAddresses {
 
   private long ticks;
 
-  public DialledAddresses(NodeName self, List<String> seeds) {
+  public DialledAddresses(NodeName self, boolean isGateway, List<String> seeds) {
     this.self = self;
+    this.isGateway = isGateway;
     this.addresses = new ArrayList<>(seeds);
   }
 
@@ -54,11 +56,11 @@ public final class DialledAddresses {
   public void onRing(List<MemberState> seats, Network.Links links) {
     for (MemberState state : seats) {
       String address = state.member().peerAddress();
-      if (state.status() == MemberState.Status.GONE && !isOfMember(address, seats)) {
+      if (state.status() == MemberState.Status.GONE && !isInUse(address, seats)) {
         if (addresses.remove(address)) {
           links.forget(address);
         }
-      } else if (state.isMember() && state.member().hasAddresses() && !state.name().equals(self)) {
+      } else if (isDialled(state) && state.member().hasAddresses() && !state.name().equals(self)) {
         dial(address, links);
       }
     }
@@ -133,8 +135,13 @@ public final class DialledAddresses {
     }
   }
 
-  private static boolean isOfMember(String address, List<MemberState> seats) {
+  /** A gateway refuses a node without a ring, so it cannot watch one that waits. */
+  private boolean isDialled(MemberState seat) {
+    return seat.isMember() || (seat.status() == MemberState.Status.WAITING && !isGateway);
+  }
+
+  private boolean isInUse(String address, List<MemberState> seats) {
     return seats.stream()
-        .anyMatch(state -> state.isMember() && state.member().peerAddress().equals(address));
+        .anyMatch(state -> isDialled(state) && state.member().peerAddress().equals(address));
   }
 }

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param keyspaces in effect at this node, by that change
  * @param gateways those that hold a lease from this member, and can be reached
  * @param isOutside whether this node has the table, but is no member: it is a gateway, or has left
+ * @param waiting as {@link io.cartwheel.cluster.node.RingAdmin#waitingSeats}
  */
 public record MembershipView(
     List<MemberState> seats,
@@ -41,7 +42,8 @@ public record MembershipView(
     KeyspaceChange keyspaceChange,
     Keyspaces keyspaces,
     NodeNames gateways,
-    boolean isOutside) {
+    boolean isOutside,
+    List<MemberState> waiting) {
 
   public Set<NodeName> memberNames() {
     return members.stream().map(Member::name).collect(Collectors.toSet());

@@ -24,7 +24,7 @@ class DialledAddressesTest {
   private static final List<MemberState> SEATS = List.of(seat(MOVED), seat(OTHER));
 
   private final DialledAddresses gateway =
-      new DialledAddresses(new NodeName("gateway"), List.of("10.0.0.9:1"));
+      new DialledAddresses(new NodeName("gateway"), true, List.of("10.0.0.9:1"));
   private final FakeLinks links = new FakeLinks();
 
   private static MemberState seat(NodeName name) {
@@ -62,6 +62,21 @@ class DialledAddressesTest {
     assertDialsAlso("10.0.0.12:1");
 
     tickUntilItAsks(OTHER, MOVED);
+    assertDialsAlso();
+  }
+
+  @Test
+  void waitingNode_isDialledOnlyByMembers_untilItIsRemoved() {
+    MemberState waiting = seat(new NodeName("new")).become(MemberState.Status.WAITING);
+
+    gateway.onRing(List.of(waiting), links);
+    assertDialsAlso();
+
+    DialledAddresses member = new DialledAddresses(OTHER, false, List.of());
+    member.onRing(List.of(waiting), links);
+    assertDialsAlso("new.test:1");
+
+    member.onRing(List.of(waiting.become(MemberState.Status.GONE)), links);
     assertDialsAlso();
   }
 

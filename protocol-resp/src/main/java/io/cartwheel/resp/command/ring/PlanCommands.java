@@ -19,7 +19,9 @@ import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * RING JOIN, LEAVE, RETIRE, REMOVE, REPLACE, WEIGHT, COMMIT, CLEAR and TRANSFERS: who is in the
@@ -45,19 +47,15 @@ public final class PlanCommands {
   }
 
   private static MemberState waiting(RingAdmin admin, String place) throws ReplyException {
-    for (MemberState state : admin.seats()) {
-      boolean isMeant =
-          state.name().value().equals(place)
-              || state.member().peerAddress().equals(place)
-              || state.member().respAddress().equals(place)
-              || state.member().clusterAddress().equals(place)
-              || state.member().overTls().respAddress().equals(place);
-      if (isMeant && state.status() == Status.WAITING) {
-        return state;
-      }
-      if (isMeant && state.isMember()) {
-        throw new ReplyException(Reply.err("node " + state.name() + " is a member already"));
-      }
+    // A stopped node keeps its seat, and another may wait at its address now.
+    Optional<MemberState> found = Members.find(admin.waitingSeats(), MemberState::member, place);
+    if (found.isEmpty()) {
+      found = find(admin, state -> state.status() != Status.GONE, place);
+    }
+    if (found.isPresent() && found.get().isMember()) {
+      throw new ReplyException(Reply.err("node " + found.get().name() + " is a member already"));
+    } else if (found.isPresent()) {
+      return found.get();
     }
     throw new ReplyException(
         Reply.err(
@@ -99,12 +97,12 @@ public final class PlanCommands {
   }
 
   private static MemberState removed(Call call, String name) throws ReplyException {
-    for (MemberState state : admin(call).seats()) {
-      if (state.name().value().equals(name) && state.status() == Status.WAITING) {
-        return state.plan(Status.GONE, state.plannedWeight());
-      }
+    MemberState state =
+        find(admin(call), seat -> seat.status() != Status.GONE, name)
+            .orElseThrow(() -> new ReplyException(Members.UNKNOWN));
+    if (state.status() == Status.WAITING) {
+      return state.plan(Status.GONE, state.plannedWeight());
     }
-    MemberState state = member(call, name);
     if (isReachable(call, state.name())) {
       throw new ReplyException(
           Reply.err(
@@ -289,13 +287,15 @@ public final class PlanCommands {
     return call.services().ring().admin();
   }
 
-  private static MemberState member(Call call, String name) throws ReplyException {
-    for (MemberState state : admin(call).seats()) {
-      if (state.name().value().equals(name) && state.isMember()) {
-        return state;
-      }
-    }
-    throw new ReplyException(Members.UNKNOWN);
+  private static MemberState member(Call call, String place) throws ReplyException {
+    return find(admin(call), MemberState::isMember, place)
+        .orElseThrow(() -> new ReplyException(Members.UNKNOWN));
+  }
+
+  private static Optional<MemberState> find(
+      RingAdmin admin, Predicate<MemberState> isCandidate, String place) throws ReplyException {
+    return Members.find(
+        admin.seats().stream().filter(isCandidate).toList(), MemberState::member, place);
   }
 
   static boolean isReachable(Call call, NodeName name) {

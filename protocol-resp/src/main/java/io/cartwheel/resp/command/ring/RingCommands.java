@@ -333,19 +333,17 @@ public final class RingCommands {
           .pair("clock-ahead-ms", ahead == null ? "" : ahead)
           .end();
     }
-    for (MemberState state : ring.admin().seats()) {
-      if (state.status() == MemberState.Status.WAITING) {
-        Member member = node.facts().told(state.member());
-        new Line(text)
-            .pair("name", state.name())
-            .pair("resp", member.respAddress())
-            .pair("cluster", member.clusterAddress())
-            .pair("peer", state.member().peerAddress())
-            .pair("rack", state.member().rack())
-            .pair("weight", state.member().weight())
-            .pair("status", PlanCommands.word(state.status()))
-            .end();
-      }
+    for (MemberState state : ring.admin().waitingSeats()) {
+      Member member = node.facts().told(state.member());
+      new Line(text)
+          .pair("name", state.name())
+          .pair("resp", member.respAddress())
+          .pair("cluster", member.clusterAddress())
+          .pair("peer", state.member().peerAddress())
+          .pair("rack", state.member().rack())
+          .pair("weight", state.member().weight())
+          .pair("status", PlanCommands.word(state.status()))
+          .end();
     }
     return text.toString();
   }

@@ -219,6 +219,10 @@ public final class InfoSections {
     for (int i = 0; i < refused.size(); i++) {
       fields.put("refused_peer" + i, describe(refused.get(i)));
     }
+    fields.put(
+        "waiting_nodes",
+        String.join(
+            ",", ring.admin().waitingSeats().stream().map(seat -> seat.name().value()).toList()));
     putDepartedGateways(ring.departedGateways(), fields);
     fields.put("partitions", ownership == null ? 0 : ownership.partitions());
     NodeState state = ring.state().snapshot();

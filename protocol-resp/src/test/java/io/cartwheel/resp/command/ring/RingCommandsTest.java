@@ -90,6 +90,24 @@ class RingCommandsTest {
     assertEquals(1, console.ring.admin.commits);
   }
 
+  @Test
+  void member_isFoundByEachAddressThatJoinTakes_unlessTwoHaveIt() {
+    for (String name : List.of("d", "e")) {
+      Member member = new Member(new NodeName(name), 9, name + ":1", name + ":2", "h:3", "", 1);
+      console.ring.admin.said.add(MemberState.of(member, MemberState.Status.MEMBER));
+    }
+
+    assertEquals("+OK\r\n", console.line("RING WEIGHT d:1 5"));
+    assertEquals("+OK\r\n", console.line("RING LEAVE d:2"));
+    assertEquals("+OK\r\n", console.line("RING REMOVE e:2"));
+    assertEquals(
+        "-ERR the nodes d,e have this address; give a name\r\n", console.line("RING LEAVE h:3"));
+
+    String plan = body(console.line("RING PLAN"));
+    assertTrue(plan.contains("name=d status=member then=leaving weight=5"), plan);
+    assertTrue(plan.contains("name=e status=member then=gone"), plan);
+  }
+
   private void join(String name, String rack) {
     Member fresh =
         new Member(new NodeName(name), 9, name + ":1", name + ":2", name + ":3", rack, 1);
