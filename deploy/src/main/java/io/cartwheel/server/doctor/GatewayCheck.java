@@ -18,7 +18,8 @@ final class GatewayCheck {
    * @param clusterWide the settings that must be the same on all members
    */
   static List<Finding> examine(Survey survey, Set<String> clusterWide) {
-    List<Finding> findings = new ArrayList<>(LockoutCheck.ofGateways(survey));
+    List<Finding> findings = new ArrayList<>(MissingGateways.examine(survey));
+    findings.addAll(LockoutCheck.ofGateways(survey));
     findings.addAll(asSeenByMembers(survey));
     for (NodeReport gateway : survey.gateways().reports()) {
       findings.addAll(service(gateway));
@@ -79,6 +80,7 @@ final class GatewayCheck {
   private static List<Finding> asSeenByMembers(Survey survey) {
     List<Finding> findings = new ArrayList<>();
     List<String> members = survey.members().stream().map(line -> line.text("name")).toList();
+    Set<String> down = MissingGateways.of(survey).keySet();
     for (String gateway : survey.gatewayNames()) {
       List<String> missing =
           survey.nodes().stream()
@@ -86,7 +88,7 @@ final class GatewayCheck {
               .filter(node -> !reaches(node, gateway))
               .map(NodeReport::name)
               .toList();
-      if (!missing.isEmpty()) {
+      if (!missing.isEmpty() && !down.contains(gateway)) {
         findings.add(
             Finding.warning(
                 "gateway %s is out of contact with %s"

@@ -14,6 +14,8 @@ import org.junit.jupiter.api.Test;
 @NullMarked
 class GatewayCheckTest {
   private static final int NEWEST = DataFormat.SUPPORTED.newest();
+  private static final String DOWN =
+      " is down, frozen or cut off, so its applications are not served";
 
   @Test
   void gatewayInContactWithAll_isCountedWithoutAFinding() {
@@ -40,6 +42,35 @@ class GatewayCheckTest {
     assertEquals(
         List.of("gateway g does not support cluster version " + NEWEST),
         problemsOf(survey(member("a", old), member("b", old))));
+  }
+
+  @Test
+  void gatewayThatNoMemberReaches_isOneFailure() {
+    Survey survey = survey(member("a", gateway("no", NEWEST)), member("b"));
+
+    assertEquals(List.of("gateway g" + DOWN), problemsOf(survey));
+    assertEquals(
+        Finding.Severity.FAILURE, GatewayCheck.examine(survey, Set.of()).getFirst().severity());
+  }
+
+  @Test
+  void lostGateway_isNamedWithItsAddress_unlessAnotherMemberKnowsBetter() {
+    NodeReport bereft = memberWith("a", "lost_gateway0", "name=g,address=10.0.0.7:6379,lost-ms=5");
+
+    assertEquals(
+        List.of("gateway g at 10.0.0.7:6379" + DOWN), problemsOf(survey(bereft, member("b"))));
+    assertEquals(List.of(), problemsOf(survey(bereft, memberWith("b", "stopped_gateways", "f,g"))));
+    assertEquals(
+        List.of("gateway g is out of contact with a"),
+        problemsOf(survey(bereft, member("b", gateway("yes", NEWEST)))));
+  }
+
+  private static NodeReport memberWith(String name, String field, String value) {
+    return new NodeReport(
+        new Fields(Map.of("node_name", name, field, value)),
+        new Fields(Map.of()),
+        List.of(),
+        List.of());
   }
 
   private static Fields gateway(String reachable, int version) {
