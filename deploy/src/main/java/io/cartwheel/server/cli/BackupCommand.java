@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -102,7 +103,7 @@ final class BackupCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  private final BackupOutput output = new BackupOutput();
+  @Mixin private final BackupOutput output = new BackupOutput();
 
   static final class Positive extends WholeNumber {
     Positive() {
@@ -120,8 +121,10 @@ final class BackupCommand implements Callable<Integer> {
         case "prune" -> prune();
         default ->
             throw UserError.usage(
-                "backup: %s; allowed: %s"
-                    .formatted(action.isEmpty() ? "no action given" : "unknown action", ACTIONS));
+                "backup: %s; %s"
+                    .formatted(
+                        action.isEmpty() ? "no action given" : "unknown action",
+                        Typos.advice(action, List.of(ACTIONS.split(", ", -1)))));
       };
     } catch (IOException e) {
       throw output.failure(e);
@@ -137,6 +140,7 @@ final class BackupCommand implements Callable<Integer> {
     }
     for (OptionSpec option : spec.commandLine().getParseResult().matchedOptions()) {
       if (!allowed.contains(option.longestName())
+          && !option.longestName().equals("--json")
           && !StoreOptions.NAMES.contains(option.longestName())) {
         throw UserError.usage(
             "option " + option.longestName() + " does not apply to backup " + action);
@@ -161,52 +165,78 @@ final class BackupCommand implements Callable<Integer> {
       if (!facts.absentNodes().isEmpty()) {
         output.note("made without these nodes, which are down: " + facts.absentNodes());
       }
-      output.print("backup: " + made.id());
-      output.print(format("keys: %,d", facts.allKeys()));
-      output.print("size: " + size(made.bytes()) + ", of which new: " + size(facts.addedBytes()));
-      output.print("pause of transactions and collection writes: " + facts.pauseMillis() + " ms");
+      output.result(
+          objectOf(made),
+          List.of(
+              "backup: " + made.id(),
+              format("keys: %,d", facts.allKeys()),
+              "size: " + size(made.bytes()) + ", of which new: " + size(facts.addedBytes()),
+              "pause of transactions and collection writes: " + facts.pauseMillis() + " ms"));
     }
     return 0;
+  }
+
+  private static Map<String, Object> objectOf(Manifest manifest) {
+    Manifest.Facts facts = manifest.facts();
+    return Map.of(
+        "id", manifest.id(),
+        "state", "finished",
+        "time", facts.time().toString(),
+        "cluster", facts.clusterName(),
+        "cluster-id", manifest.clusterId(),
+        "keys", facts.allKeys(),
+        "bytes", manifest.bytes(),
+        "new-bytes", facts.addedBytes(),
+        "pause-ms", facts.pauseMillis(),
+        "absent-nodes",
+            Stream.of(facts.absentNodes().split(",", -1)).filter(name -> !name.isEmpty()).toList());
+  }
+
+  /** One backup of the list, for people and for {@code --json}. */
+  private record Listed(List<String> row, Map<String, Object> object) {
+    static Listed withoutFacts(String id, String state) {
+      return new Listed(
+          List.of(id, state, "-", "-", "-", "-", "-", "-"), Map.of("id", id, "state", state));
+    }
   }
 
   private int list() throws IOException {
     try (Repository repository = store.open(checkedPlace(List.of()), Store.Use.READ, output)) {
-      List<List<String>> rows = new ArrayList<>();
+      List<Listed> all = new ArrayList<>();
       for (String one : repository.ids()) {
-        rows.add(describe(repository, one));
+        all.add(describe(repository, one));
       }
-      repository.unfinishedIds().forEach(one -> rows.add(withoutFacts(one, "unfinished")));
-      output.print(
+      repository.unfinishedIds().forEach(one -> all.add(Listed.withoutFacts(one, "unfinished")));
+      String table =
           TextTable.of(
               List.of("id", "state", "cluster", "keys", "size", "new", "pause", "cluster-id"),
-              rows));
+              all.stream().map(Listed::row).toList());
+      output.result(all.stream().map(Listed::object).toList(), List.of(table));
     }
     return 0;
   }
 
-  private List<String> describe(Repository repository, String one) throws IOException {
+  private Listed describe(Repository repository, String one) throws IOException {
     try {
       Manifest manifest = repository.manifest(one);
       Manifest.Facts facts = manifest.facts();
-      return List.of(
-          one,
-          "finished",
-          facts.clusterName(),
-          format("%,d", facts.allKeys()),
-          size(manifest.bytes()),
-          size(facts.addedBytes()),
-          facts.pauseMillis() + " ms",
-          manifest.clusterId().isEmpty() ? "-" : manifest.clusterId());
+      List<String> row =
+          List.of(
+              one,
+              "finished",
+              facts.clusterName(),
+              format("%,d", facts.allKeys()),
+              size(manifest.bytes()),
+              size(facts.addedBytes()),
+              facts.pauseMillis() + " ms",
+              manifest.clusterId().isEmpty() ? "-" : manifest.clusterId());
+      return new Listed(row, objectOf(manifest));
     } catch (Store.UnavailableException e) {
       throw e;
     } catch (IOException e) {
       output.note(FailureText.of(e));
-      return withoutFacts(one, "unreadable");
+      return Listed.withoutFacts(one, "unreadable");
     }
-  }
-
-  private static List<String> withoutFacts(String one, String state) {
-    return List.of(one, state, "-", "-", "-", "-", "-", "-");
   }
 
   private int verify() throws IOException {
@@ -217,11 +247,14 @@ final class BackupCommand implements Callable<Integer> {
       String found = repository.find(id);
       Verifier verifier = new Verifier(repository, output);
       boolean areWhole = true;
+      List<Map<String, Object>> verdicts = new ArrayList<>();
       for (String one : id == null ? repository.ids() : List.of(found)) {
-        boolean isWhole = verifier.verify(one, output::print);
-        output.print(one + (isWhole ? ": ok" : ": DAMAGED"));
+        boolean isWhole = verifier.verify(one, output::say);
+        output.say(one + (isWhole ? ": ok" : ": DAMAGED"));
+        verdicts.add(Map.of("id", one, "ok", isWhole));
         areWhole &= isWhole;
       }
+      output.result(verdicts, List.of());
       return areWhole ? 0 : UserError.OTHER;
     }
   }
@@ -233,9 +266,19 @@ final class BackupCommand implements Callable<Integer> {
     try (Repository repository = store.open(checked, Store.Use.PRUNE, output)) {
       Pruner.Outcome outcome =
           Pruner.prune(repository, new Pruner.Retention(count, since, cluster), output);
-      outcome.deleted().forEach(one -> output.print("deleted: " + one));
-      output.print("backups kept: " + outcome.kept());
-      output.print("freed: " + size(outcome.freedBytes()));
+      List<String> lines = new ArrayList<>();
+      outcome.deleted().forEach(one -> lines.add("deleted: " + one));
+      lines.add("backups kept: " + outcome.kept());
+      lines.add("freed: " + size(outcome.freedBytes()));
+      output.result(
+          Map.of(
+              "deleted",
+              outcome.deleted(),
+              "kept",
+              outcome.kept(),
+              "freed-bytes",
+              outcome.freedBytes()),
+          lines);
     }
     return 0;
   }

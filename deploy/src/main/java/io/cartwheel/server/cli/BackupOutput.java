@@ -6,12 +6,14 @@ import io.cartwheel.server.backup.Listener;
 import io.cartwheel.server.migration.report.FailureText;
 import io.cartwheel.server.support.UserError;
 import java.io.IOException;
+import java.util.List;
+import picocli.CommandLine.Mixin;
 
 /**
  * Shows the progress of a backup or a restore on standard error, and results on standard output.
  */
 final class BackupOutput implements Listener {
-  private final MigrationOutput output = new MigrationOutput();
+  @Mixin private final MigrationOutput output = new MigrationOutput();
 
   @Override
   public void onProgress(String stage, double fraction, long keys) {
@@ -26,8 +28,14 @@ final class BackupOutput implements Listener {
     output.note(text);
   }
 
-  void print(String line) {
-    output.print(line);
+  /** As {@link MigrationOutput#say}. */
+  void say(String line) {
+    output.say(line);
+  }
+
+  /** As {@link MigrationOutput#result}. */
+  void result(Object value, List<String> lines) {
+    output.result(value, lines);
   }
 
   UserError failure(IOException cause) {

@@ -92,7 +92,7 @@ public final class Cli {
 
   private int dispatch(List<String> args) throws Exception {
     if (args.isEmpty()) {
-      printHelp("", System.err);
+      printHelp("", List.of(), System.err);
       return UserError.USAGE;
     }
     List<String> rest = args.subList(1, args.size());
@@ -104,9 +104,9 @@ public final class Cli {
     if (first.equals("--version")) {
       System.out.println("cartwheel " + Version.current() + " (commit " + Version.commit() + ")");
     } else if (first.equals("--help") || first.equals("help") || args.equals(List.of("-h"))) {
-      printHelp(rest.isEmpty() ? "" : rest.get(0), System.out);
+      printHelp(rest.isEmpty() ? "" : rest.get(0), rest, System.out);
     } else if (first.equals("-h") && rest.size() == 1) {
-      printHelp(annotation(find(rest.get(0))).name(), System.out);
+      printHelp(annotation(find(rest.get(0))).name(), List.of(), System.out);
     } else {
       List<String> others = new ArrayList<>(args);
       return execute(find(others.remove(indexOfSubcommand(args))), others);
@@ -149,7 +149,7 @@ public final class Cli {
   /** Builds the model of this subcommand only, because each model takes time. */
   private int execute(Callable<Integer> subcommand, List<String> args) throws Exception {
     if (isShortHelp(subcommand, args)) {
-      printHelp(annotation(subcommand).name(), System.out);
+      printHelp(annotation(subcommand).name(), args, System.out);
       return 0;
     }
     CommandSpec command = withHelp(CommandSpec.forAnnotatedObject(subcommand));
@@ -182,7 +182,7 @@ public final class Cli {
         throw UsageErrors.unknown(argument, parser.getCommandSpec());
       }
     }
-    printHelp(parser.getCommandName(), System.out);
+    printHelp(parser.getCommandName(), args, System.out);
     return 0;
   }
 
@@ -198,9 +198,9 @@ public final class Cli {
       }
     }
     // What follows the name in --option=value may be a password.
-    throw UserError.usage(
-        "unknown command '%s'; allowed: %s, --version, --help"
-            .formatted(name.replaceFirst("(?s)=.*", ""), String.join(", ", allowed)));
+    String typed = name.replaceFirst("(?s)=.*", "");
+    allowed.addAll(List.of("--version", "--help"));
+    throw UserError.usage("unknown command '" + typed + "'; " + Typos.advice(typed, allowed));
   }
 
   private static Command annotation(Callable<Integer> subcommand) {
@@ -220,17 +220,20 @@ public final class Cli {
         .commandListHeading("%ncommands:%n")
         .footer(
             "",
-            "cartwheel COMMAND --help describes a command.",
+            "cartwheel COMMAND --help describes a command, with examples.",
             "CARTWHEEL_JAVA_OPTS adds options for the JVM, such as -Xmx4g.",
             "Exit codes: 0; 2 wrong usage or settings; 3 the environment lacks something; 1 otherwise.");
     CommandLine model = new CommandLine(withHelp(root));
+    HelpTopics topics = new HelpTopics();
     for (Callable<Integer> subcommand : subcommands()) {
-      model.addSubcommand(withHelp(CommandSpec.forAnnotatedObject(subcommand)));
+      CommandSpec command = withHelp(CommandSpec.forAnnotatedObject(subcommand));
+      topics.addTo(command);
+      model.addSubcommand(command);
     }
     return model;
   }
 
-  private static CommandSpec withHelp(CommandSpec command) {
+  private static CommandSpec withLayout(CommandSpec command) {
     command
         .usageMessage()
         .synopsisHeading("usage: ")
@@ -240,9 +243,14 @@ public final class Cli {
         .sortOptions(false)
         .sortSynopsis(false)
         .width(HELP_COLUMNS);
+    return command;
+  }
+
+  private static CommandSpec withHelp(CommandSpec command) {
     OptionSpec.Builder help =
         connects(command) ? OptionSpec.builder("--help") : OptionSpec.builder("-h", "--help");
-    return command.addOption(help.usageHelp(true).description("Print this help.").build());
+    return withLayout(command)
+        .addOption(help.usageHelp(true).description("Print this help.").build());
   }
 
   /** Whether the command has {@link NodeOptions}. */
@@ -250,10 +258,20 @@ public final class Cli {
     return command.optionsMap().containsKey("--host");
   }
 
-  /** Prints the help of a subcommand, or the overview if there is none of that name. */
-  private void printHelp(String name, PrintStream out) {
-    // Shows --port PORT instead of --port=PORT; the parser takes both.
-    CommandLine all = everything().setSeparator(" ");
-    all.getSubcommands().getOrDefault(name, all).usage(out, Ansi.AUTO);
+  /**
+   * Prints the help of a subcommand, or of the action that its arguments name, or the overview if
+   * there is no subcommand of that name.
+   */
+  private void printHelp(String name, List<String> args, PrintStream out) {
+    CommandLine all = everything();
+    CommandLine command = all.getSubcommands().getOrDefault(name, all);
+    new HelpTopics()
+        .actionIn(name, args)
+        .map(action ->
+            new CommandLine(withLayout(HelpTopics.modelOf(action, command.getCommandSpec()))))
+        .orElse(command)
+        // Shows --port PORT instead of --port=PORT; the parser takes both.
+        .setSeparator(" ")
+        .usage(out, Ansi.AUTO);
   }
 }

@@ -48,11 +48,16 @@ final class ConfigCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     List<String> arguments = words.stream().skip(1).toList();
+    String action = words.isEmpty() ? "" : words.getFirst();
     boolean isComplete =
-        switch (words.isEmpty() ? "" : words.get(0)) {
+        switch (action) {
           case "get" -> get(arguments);
           case "set" -> set(arguments);
-          default -> throw UserError.usage("config: allowed: get PATTERN..., set NAME VALUE...");
+          default ->
+              throw UserError.usage(
+                  "config: "
+                      + Typos.question(action, List.of("get", "set"))
+                          .orElse("allowed: get PATTERN..., set NAME VALUE..."));
         };
     return isComplete ? 0 : UserError.OTHER;
   }

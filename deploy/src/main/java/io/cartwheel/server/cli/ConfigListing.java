@@ -2,8 +2,6 @@ package io.cartwheel.server.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.typesafe.config.ConfigRenderOptions;
-import com.typesafe.config.ConfigValueFactory;
 import io.cartwheel.resp.protocol.GlobPattern;
 import io.cartwheel.server.doctor.SettingsSurvey;
 import io.cartwheel.server.doctor.SettingsSurvey.Node;
@@ -50,14 +48,15 @@ final class ConfigListing {
   }
 
   private List<String> matching(String pattern) {
+    List<String> all = nodes().flatMap(node -> node.values().keySet().stream()).toList();
     List<String> names =
-        nodes()
-            .flatMap(node -> node.values().keySet().stream())
-            .filter(new GlobPattern(pattern.getBytes(UTF_8), true)::matches)
-            .toList();
+        all.stream().filter(new GlobPattern(pattern.getBytes(UTF_8), true)::matches).toList();
     if (names.isEmpty()) {
       throw UserError.usage(
-          "no setting matches '" + pattern + "'; cartwheel config get '*' lists all");
+          "no setting matches '%s'; %s"
+              .formatted(
+                  pattern,
+                  Typos.question(pattern, all).orElse("cartwheel config get '*' lists all")));
     }
     return names;
   }
@@ -104,6 +103,6 @@ final class ConfigListing {
                     "members", row.members,
                     "gateways", row.gateways))
             .toList();
-    return ConfigValueFactory.fromAnyRef(objects).render(ConfigRenderOptions.concise());
+    return JsonOutput.of(objects);
   }
 }

@@ -88,7 +88,12 @@ final class ConfigRollout {
   private void requireKnown(List<Node> members) {
     for (String name : changes.keySet()) {
       if (members.stream().noneMatch(member -> member.values().containsKey(name))) {
-        throw UserError.usage("unknown setting '" + name + "'; cartwheel config get '*' lists all");
+        throw UserError.usage(
+            "unknown setting '%s'; %s"
+                .formatted(
+                    name,
+                    Typos.question(name, members.getFirst().values().keySet())
+                        .orElse("cartwheel config get '*' lists all")));
       }
     }
   }

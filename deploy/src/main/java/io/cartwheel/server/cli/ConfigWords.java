@@ -33,6 +33,9 @@ final class ConfigWords {
     for (String name : patterns) {
       if (isSecret(name)) {
         throw UserError.usage(name + " is a secret, which no node shows");
+      } else if (isOfKeyspace(name)) {
+        throw UserError.usage(
+            name + " is a setting of each keyspace; run cartwheel ring keyspace list");
       }
     }
     return patterns;
@@ -68,6 +71,10 @@ final class ConfigWords {
     } else if (name.startsWith("keyspaces.")) {
       throw UserError.usage(
           "the cluster stores its keyspaces; run cartwheel ring keyspace set PREFIX SETTING VALUE");
+    } else if (isOfKeyspace(name)) {
+      throw UserError.usage(
+          "%s is a setting of each keyspace; run cartwheel ring keyspace set default %s VALUE, or give a prefix in place of default"
+              .formatted(name, name));
     } else if (OWN_AT_START.matcher(name).matches()) {
       throw UserError.usage(
           name + " belongs to one node; change it in that node's settings file, and restart it");
@@ -76,6 +83,10 @@ final class ConfigWords {
           "%s belongs to one node; on its machine, run cartwheel config set --one-node %s FILE"
               .formatted(name, name));
     }
+  }
+
+  private static boolean isOfKeyspace(String name) {
+    return SettingTable.KEYSPACE.stream().anyMatch(setting -> setting.name().equals(name));
   }
 
   private static boolean isSecret(String name) {

@@ -1,7 +1,5 @@
 package io.cartwheel.server.cli;
 
-import com.typesafe.config.ConfigRenderOptions;
-import com.typesafe.config.ConfigValueFactory;
 import io.cartwheel.server.client.NodeClient;
 import io.cartwheel.server.doctor.Doctor;
 import io.cartwheel.server.doctor.Finding;
@@ -28,7 +26,7 @@ import picocli.CommandLine.Option;
     description = {
       "Check a node and its cluster, and say what to do.",
       "Asks every member about clocks, descriptors, disk, heap, settings, hints, racks, certificates and backups, and"
-          + " changes nothing. The members relay the reports of their gateways. The exit code is 1 if a check fails; warnings leave it 0.",
+          + " changes nothing. The members relay the reports of their gateways. The exit code is 1 if a check fails, as for a member or gateway that is down; warnings leave it 0.",
       NodeOptions.PASSWORD_HELP
     })
 final class DoctorCommand implements Callable<Integer> {
@@ -121,7 +119,7 @@ final class DoctorCommand implements Callable<Integer> {
                 "advice", finding.advice()));
       }
     });
-    return ConfigValueFactory.fromAnyRef(objects).render(ConfigRenderOptions.concise());
+    return JsonOutput.of(objects);
   }
 
   private static long count(Map<String, List<Finding>> checks, Severity severity) {

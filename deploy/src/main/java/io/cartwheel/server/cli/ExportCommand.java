@@ -67,7 +67,7 @@ final class ExportCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  private final MigrationOutput output = new MigrationOutput();
+  @Mixin private final MigrationOutput output = new MigrationOutput();
   private final Report report = output.newReport();
 
   @Override
@@ -154,7 +154,7 @@ final class ExportCommand implements Callable<Integer> {
 
   private int summarize() {
     Status status = report.describe(new Status());
-    int code = output.summarize(status, false);
+    int code = new MigrationSummary(status, false).printTo(output);
     if (status.lines("reason").stream().anyMatch(line -> line.text("reason").equals("siblings"))) {
       output.note("Merge the siblings, or export with --newest.");
     }

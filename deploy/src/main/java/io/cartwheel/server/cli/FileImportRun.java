@@ -61,7 +61,7 @@ record FileImportRun(
           if (showsCluster && !job.isFromRedisCluster()) {
             report.warn("the file seems to be a single Redis's, but " + ClusterMode.ADVICE);
           }
-          return output.summarize(report.describe(new Status()), isDryRun);
+          return new MigrationSummary(report.describe(new Status()), isDryRun).printTo(output);
         });
   }
 

@@ -15,10 +15,13 @@ import io.cartwheel.server.migration.sink.OnConflict;
 import io.cartwheel.server.migration.sink.Selection;
 import io.cartwheel.server.support.UserError;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -41,6 +44,8 @@ import picocli.CommandLine.Spec;
       MigrationOptions.PASSWORD_HELP
     })
 final class ImportCommand implements Callable<Integer> {
+  private static final List<String> ACTIONS = List.of("status", "stop", "resume", "verify");
+
   @Parameters(
       paramLabel = "SOURCE",
       description =
@@ -114,7 +119,7 @@ final class ImportCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 
   private final ScratchNode.Starter scratch;
-  private final MigrationOutput output = new MigrationOutput();
+  @Mixin private final MigrationOutput output = new MigrationOutput();
 
   static final class Megabytes extends WholeNumber {
     Megabytes() {
@@ -129,6 +134,10 @@ final class ImportCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     String first = words.isEmpty() ? "" : words.get(0);
+    Optional<String> question = Typos.question(first, ACTIONS);
+    if (question.isPresent() && !ACTIONS.contains(first) && !Files.exists(Path.of(first))) {
+      throw UserError.usage("import: no such file or action; " + question.get());
+    }
     if (first.isEmpty() || words.size() > (first.equals("verify") ? 2 : 1)) {
       throw UserError.usage(
           "import: %s; allowed: a file, a directory, redis://host:port, status, stop, resume, verify [URL]"
@@ -206,8 +215,11 @@ final class ImportCommand implements Callable<Integer> {
     Report report = output.newReport();
     int written =
         new UserImport(node.url(node.address()), options.onConflict(), report).copyFrom(source);
-    output.print(
-        MigrationOutput.format("users written: %,d; refused: %,d", written, report.problemCount()));
+    output.result(
+        Map.of("users-written", written, "users-refused", report.problemCount()),
+        List.of(
+            MigrationOutput.format(
+                "users written: %,d; refused: %,d", written, report.problemCount())));
     return report.problemCount() == 0 ? 0 : UserError.OTHER;
   }
 
@@ -215,7 +227,11 @@ final class ImportCommand implements Callable<Integer> {
     if (detaches) {
       Status started = watch.await(status -> !status.summary().text("stage").equals("starting"));
       output.note("The import runs in the cluster; see cartwheel import status.");
-      return ImportWatch.isRunning(started) ? 0 : watch.summarize(started);
+      if (!ImportWatch.isRunning(started)) {
+        return watch.summarize(started);
+      }
+      watch.show(started);
+      return 0;
     }
     output.note("The import runs in the cluster. Ctrl-C leaves it running.");
     return watch.summarize(watch.await());
@@ -247,14 +263,14 @@ final class ImportCommand implements Callable<Integer> {
     Status status = watch.status();
     Status.Line summary = status.summary();
     if (summary.text("state").equals("none")) {
-      output.print("the cluster has run no import");
+      watch.show(status, "the cluster has run no import");
       return 0;
     }
-    output.print(
+    output.say(
         "import from %s on node %s: %s"
             .formatted(summary.text("source"), summary.text("node"), summary.text("state")));
     if (ImportWatch.isRunning(status)) {
-      output.print(MigrationOutput.progress(summary));
+      output.say(MigrationOutput.progress(summary));
     }
     watch.showNews(status);
     int code = watch.summarize(status);
@@ -263,8 +279,11 @@ final class ImportCommand implements Callable<Integer> {
 
   private int resume() throws IOException {
     MigrationOptions.allowOnly(spec, "import resume");
-    new ImportWatch(node, output).send(List.of("RESUME"));
-    output.print("the import copies the source again, and deletes the imported keys that it lacks");
+    ImportWatch watch = new ImportWatch(node, output);
+    watch.send(List.of("RESUME"));
+    watch.show(
+        watch.status(),
+        "the import copies the source again, and deletes the imported keys that it lacks");
     return 0;
   }
 
@@ -280,7 +299,7 @@ final class ImportCommand implements Callable<Integer> {
     }
     Status after = watch.await();
     if (!waits) {
-      output.print("the import is stopped; recent changes of the source may be missing");
+      watch.show(after, "the import is stopped; recent changes of the source may be missing");
       return 0;
     }
     int code = watch.summarize(after);
@@ -322,6 +341,12 @@ final class ImportCommand implements Callable<Integer> {
               MigrationOutput.format(
                   "keys compared: %,d; different: %,d; changing, so not verified: %,d",
                   verification.compared(), verification.differences(), verification.changing()));
+          output.result(
+              Map.of(
+                  "compared", verification.compared(),
+                  "different", verification.differences(),
+                  "changing", verification.changing()),
+              List.of());
           return verification.differences() + verification.changing() == 0 ? 0 : UserError.OTHER;
         });
   }

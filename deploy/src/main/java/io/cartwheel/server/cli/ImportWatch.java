@@ -134,16 +134,22 @@ final class ImportWatch {
     shownProblems = problems.size();
   }
 
+  /** Prints the status under {@code --json}, and otherwise these lines. */
+  void show(Status status, String... lines) {
+    output.result(MigrationSummary.ofJob(status).object(), List.of(lines));
+  }
+
   /** Prints the counts, and how the import has ended if it has. Returns the exit code. */
   int summarize(Status status) {
     Status.Line summary = status.summary();
     String state = summary.text("state");
     if (state.equals("failed") && summary.number("written") + summary.number("problems") == 0) {
+      show(status);
       throw new UserError(UserError.OTHER, "the import has failed: " + summary.text("error"));
     }
-    int code = output.summarize(status, summary.text("dry-run").equals("yes"));
+    int code = MigrationSummary.ofJob(status).printTo(output);
     if (summary.number("problems") > shownProblems) {
-      output.print(
+      output.say(
           "all problems are listed in "
               + summary.text("problem-file")
               + " on each node that has run the import");

@@ -82,9 +82,11 @@ final class ManPageCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     StringBuilder commands = new StringBuilder();
+    HelpTopics topics = new HelpTopics();
     for (CommandLine subcommand : model.get().getSubcommands().values()) {
       if (!subcommand.getCommandSpec().usageMessage().hidden()) {
         describe(subcommand.getCommandSpec(), commands);
+        describeUse(subcommand.getCommandName(), topics, commands);
       }
     }
     System.out.print(
@@ -107,6 +109,16 @@ final class ManPageCommand implements Callable<Integer> {
             .append(escaped(argument.description()));
       }
     }
+  }
+
+  private static void describeUse(String command, HelpTopics topics, StringBuilder page) {
+    for (HelpTopics.Topic action : topics.actionsOf(command)) {
+      page.append(".TP\n.B ").append(escaped(action.synopsis()));
+      page.append(escaped(action.description().toArray(String[]::new)));
+    }
+    page.append(".PP\nExamples:\n.RS\n.nf\n");
+    topics.examplesOf(command).forEach(example -> page.append(escaped(example)));
+    page.append(".fi\n.RE\n");
   }
 
   /** One line of roff; {@code \&} keeps a leading dot or quote from being read as a request. */

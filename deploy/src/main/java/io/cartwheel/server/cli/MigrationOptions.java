@@ -214,6 +214,7 @@ final class MigrationOptions {
   /** Refuses an option that was given but would have no effect. */
   static void allowOnly(CommandSpec command, String usage, String... allowed) {
     Set<String> names = new HashSet<>(NodeOptions.NAMES);
+    names.add("--json");
     names.addAll(List.of(allowed));
     for (OptionSpec option : command.commandLine().getParseResult().matchedOptions()) {
       if (!names.contains(option.longestName())) {

@@ -2,12 +2,11 @@ package io.cartwheel.server.cli;
 
 import io.cartwheel.server.migration.report.Report;
 import io.cartwheel.server.migration.report.Status;
-import io.cartwheel.server.support.UserError;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import picocli.CommandLine.Option;
 
 /**
  * Shows a migration to its user. Progress and warnings go to standard error. Problems, as JSON
@@ -22,6 +21,11 @@ final class MigrationOutput {
   @SuppressWarnings("SystemConsoleNull") // It is null without a terminal from Java 25 on.
   private final boolean isTerminal = System.console() != null;
 
+  @Option(
+      names = "--json",
+      description = "Print the result as JSON, on the last line of standard output.")
+  private boolean isJson;
+
   private long dueNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TERMINAL_MILLIS);
 
   /** The length of the progress line that the cursor is in, on a terminal. */
@@ -34,6 +38,20 @@ final class MigrationOutput {
   synchronized void print(String line) {
     clearProgress();
     System.out.println(line);
+  }
+
+  /** Prints a line for people, which under {@code --json} keeps out of standard output. */
+  void say(String line) {
+    if (isJson) {
+      note(line);
+    } else {
+      print(line);
+    }
+  }
+
+  /** Prints either the value as JSON, or the lines. */
+  void result(Object value, List<String> lines) {
+    (isJson ? List.of(JsonOutput.of(value)) : lines).forEach(this::print);
   }
 
   synchronized void note(String text) {
@@ -104,41 +122,6 @@ final class MigrationOutput {
         : seconds < 7_200
             ? seconds / 60 + " min"
             : seconds / 3_600 + " h " + seconds / 60 % 60 + " min";
-  }
-
-  /** Prints the counts of a migration, and returns its exit code. */
-  int summarize(Status status, boolean isDryRun) {
-    Status.Line counts = status.summary();
-    if (isDryRun) {
-      List<List<String>> rows = new ArrayList<>();
-      for (Status.Line type : status.lines("type")) {
-        rows.add(
-            List.of(
-                type.text("type"),
-                format("%,d", type.number("keys")),
-                size(type.number("bytes")),
-                size(type.number("largest"))));
-      }
-      print(TextTable.of(List.of("type", "keys", "size", "largest"), rows));
-    }
-    print(format("%s: %,d", isDryRun ? "keys to copy" : "keys written", counts.number("written")));
-    printIfAny(counts, "kept", "keys kept, because the target had them (see --on-conflict)");
-    printIfAny(counts, "replaced", "keys that replaced those of clients");
-    printIfAny(counts, "expired", "keys left out, because they had expired");
-    printIfAny(counts, "deleted", "keys deleted, because the source does not have them");
-    printIfAny(counts, "newest-sibling", "keys with siblings, of which the newest was chosen");
-    List<String> reasons = new ArrayList<>();
-    for (Status.Line line : status.lines("reason")) {
-      reasons.add(format("%,d %s", line.number("count"), line.text("reason")));
-    }
-    print("problems: " + (reasons.isEmpty() ? "none" : String.join(", ", reasons)));
-    return reasons.isEmpty() ? 0 : UserError.OTHER;
-  }
-
-  private void printIfAny(Status.Line counts, String name, String meaning) {
-    if (counts.number(name) > 0) {
-      print(format("%s: %,d", meaning, counts.number(name)));
-    }
   }
 
   static String size(long bytes) {

@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
@@ -133,6 +134,8 @@ final class RestoreCommand implements Callable<Integer> {
           "Write nothing; check that the backup is whole and fits the target, and list the changes of users, functions and keyspaces.")
   private boolean isDryRun;
 
+  @Mixin private final BackupOutput output = new BackupOutput();
+
   static final class KindName implements ITypeConverter<Kind> {
     @Override
     public Kind convert(String text) {
@@ -200,7 +203,6 @@ final class RestoreCommand implements Callable<Integer> {
             part,
             skipsUnfit,
             isOneKey);
-    BackupOutput output = new BackupOutput();
     if (prefix.endsWith("*")) {
       output.note("warning: --prefix is no pattern, so its * matches only a *");
     }
@@ -213,30 +215,21 @@ final class RestoreCommand implements Callable<Integer> {
         found =
             choice == null
                 ? catalog.latest(cluster, target, output)
-                : choice.among(catalog.candidates(cluster, target, output), output::print);
+                : choice.among(catalog.candidates(cluster, target, output), output::say);
       }
       RestoreJob job = new RestoreJob(repository, target, options, output);
       if (isDryRun) {
         int unfit = job.dryRun(found);
-        output.print("backup: " + found);
-        output.print("dry run: nothing was changed");
+        output.result(
+            Map.of("backup", found, "dry-run", true, "unfit", unfit),
+            List.of("backup: " + found, "dry run: nothing was changed"));
         if (unfit > 0) {
           throw new IOException(format("keys that do not fit the target: %,d", unfit));
         }
         return 0;
       }
       Counts counts = job.run(found);
-      output.print("backup: " + found);
-      if (!part.isWhole()) {
-        output.print("parts restored: all " + part.count());
-      }
-      output.print(format("keys restored: %,d", counts.written()));
-      if (counts.kept() > 0) {
-        output.print(format("keys kept, because the target had them: %,d", counts.kept()));
-      }
-      if (counts.expired() > 0) {
-        output.print(format("keys left out, because they have expired: %,d", counts.expired()));
-      }
+      summarize(found, counts);
       if (counts.failed() > 0) {
         throw new IOException(
             format(
@@ -250,5 +243,28 @@ final class RestoreCommand implements Callable<Integer> {
     } catch (IOException e) {
       throw output.failure(e);
     }
+  }
+
+  private void summarize(String backup, Counts counts) {
+    List<String> lines = new ArrayList<>(List.of("backup: " + backup));
+    if (!part.isWhole()) {
+      lines.add("parts restored: all " + part.count());
+    }
+    lines.add(format("keys restored: %,d", counts.written()));
+    if (counts.kept() > 0) {
+      lines.add(format("keys kept, because the target had them: %,d", counts.kept()));
+    }
+    if (counts.expired() > 0) {
+      lines.add(format("keys left out, because they have expired: %,d", counts.expired()));
+    }
+    output.result(
+        Map.of(
+            "backup", backup,
+            "dry-run", false,
+            "written", counts.written(),
+            "kept", counts.kept(),
+            "expired", counts.expired(),
+            "failed", counts.failed()),
+        lines);
   }
 }

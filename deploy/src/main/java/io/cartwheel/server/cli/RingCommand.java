@@ -1,7 +1,5 @@
 package io.cartwheel.server.cli;
 
-import com.typesafe.config.ConfigRenderOptions;
-import com.typesafe.config.ConfigValueFactory;
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.NodeClient;
 import io.cartwheel.server.client.OutdatedNodeException;
@@ -12,11 +10,13 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Stack;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IParameterConsumer;
 import picocli.CommandLine.Mixin;
@@ -29,7 +29,11 @@ import picocli.CommandLine.Spec;
 /** {@code cartwheel ring}: sends a RING command to a node and prints the answer. */
 @Command(
     name = "ring",
-    description = {"Show or change the ring.", NodeOptions.PASSWORD_HELP})
+    customSynopsis = "cartwheel ring ACTION [ARGUMENT...] [OPTION...]",
+    description = {
+      "Show or change the ring, and show what the cluster is busy with.",
+      NodeOptions.PASSWORD_HELP
+    })
 final class RingCommand implements Callable<Integer> {
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -51,16 +55,17 @@ final class RingCommand implements Callable<Integer> {
   private boolean waits;
 
   @Parameters(
-      paramLabel = "WORD",
+      paramLabel = "ACTION",
       parameterConsumer = Words.class,
-      description =
-          "status, for a table of the nodes and transfers; or a subcommand of RING, such as nodes,"
-              + " partitions, where KEY, join NODE, plan, commit, transfers, keyspace list or help.")
+      description = "One of the actions below, and its arguments.")
   private List<String> words = new ArrayList<>();
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  /** Takes a key, prefix, pattern or password as it is, also if it looks like an option. */
+  /**
+   * Takes a key, prefix, pattern or password as it is, also if it looks like an option; but a last
+   * --help asks for help.
+   */
   static final class Words implements IParameterConsumer {
     private static final Pattern BEFORE_TEXT =
         Pattern.compile(
@@ -70,6 +75,9 @@ final class RingCommand implements Callable<Integer> {
     public void consumeParameters(Stack<String> args, ArgSpec parameter, CommandSpec command) {
       List<String> words = parameter.getValue();
       words.add(args.pop());
+      if (args.equals(List.of("--help"))) {
+        return;
+      }
       if (!args.isEmpty() && BEFORE_TEXT.matcher(String.join(" ", words)).matches()) {
         words.add(args.pop());
       }
@@ -94,6 +102,13 @@ final class RingCommand implements Callable<Integer> {
       // Picocli takes a negative number for a word.
       throw UsageErrors.unknown(words.get(0), spec);
     }
+    // Any other unknown word goes to the node, which may be of a later release.
+    if (!RingWords.all().contains(action())) {
+      Optional<String> question = Typos.question(action(), RingWords.all());
+      if (question.isPresent()) {
+        throw UserError.usage("ring: unknown action; " + question.get());
+      }
+    }
     if (!RingWords.concernCluster(words)) {
       node.pinToOneNode();
     }
@@ -109,19 +124,27 @@ final class RingCommand implements Callable<Integer> {
     }
   }
 
+  private String action() {
+    return RingWords.lower(words, 0);
+  }
+
   private void run(NodeClient client) throws IOException {
-    if (waits && words.get(0).equalsIgnoreCase("oktostop")) {
-      System.out.println(awaitSafety(client));
+    if (waits && action().equals("oktostop")) {
+      awaitSafety(client).print(isJson);
       return;
     } else if (waits) {
       requireReportedMoves(client);
     }
-    System.out.println(RingWords.onlyRead(words) ? answer(client) : answerToChange(client));
+    Optional<String> note =
+        action().equals("commit") ? CommitNotes.beforeCommit(client) : Optional.empty();
+    RingAnswer answer = RingWords.onlyRead(words) ? answer(client) : answerToChange(client);
+    answer.print(isJson);
+    note.ifPresent(text -> System.err.println("note: " + text));
     KeyspaceNotes.afterChange(node, words);
     NewcomerNotes.afterChange(node, client, words);
     // Only the member that has taken a change is sure to know of it, so no other is asked.
     if (waits) {
-      if (words.get(0).equalsIgnoreCase("keyspace")) {
+      if (action().equals("keyspace")) {
         awaitKeyspaces(client);
       }
       awaitMoves(client);
@@ -141,7 +164,7 @@ final class RingCommand implements Callable<Integer> {
     }
   }
 
-  private String answerToChange(NodeClient client) throws IOException {
+  private RingAnswer answerToChange(NodeClient client) throws IOException {
     try {
       return answer(client);
     } catch (ErrorReplyException refusal) {
@@ -154,20 +177,21 @@ final class RingCommand implements Callable<Integer> {
     }
   }
 
-  private String answer(NodeClient client) throws IOException {
-    boolean isStatus = words.equals(List.of("status"));
-    List<String> command = new ArrayList<>(List.of("RING"));
-    command.addAll(isStatus ? List.of("NODES") : words);
-    String answer = client.text(command.toArray(String[]::new));
-    List<Map<String, String>> pairs = Replies.pairs(answer);
-    if (isJson) {
-      return ConfigValueFactory.fromAnyRef(pairs).render(ConfigRenderOptions.concise());
+  /** Sends the words, and reads the reply in the form that their action has. */
+  private RingAnswer answer(NodeClient client) throws IOException {
+    if (action().equals("status") && words.size() == 1) {
+      return RingStatus.ask(client, !isJson);
     }
-    if (isStatus) {
-      Moves moves = moves(client);
-      return RingStatus.text(pairs, moves.haveEnded() ? "nothing moves" : moves.text());
-    }
-    return TextTable.ofPairs(answer.lines().toList(), pairs);
+    String[] command = Stream.concat(Stream.of("RING"), words.stream()).toArray(String[]::new);
+    return switch (action()) {
+      case "commandstats" -> RingLists.commandStats(client.reply(command));
+      case "conflicts" -> RingLists.conflicts(client.reply(command));
+      case "gateways" -> RingLists.gateways(client.reply(command));
+      case "hotkeys" -> RingLists.hotKeys(client.reply(command));
+      case "readonly" -> RingLists.readOnlyKeys(client.reply(command));
+      case "slowlog" -> RingLists.slowLog(client.reply(command));
+      default -> RingAnswer.ofLines(client.text(command));
+    };
   }
 
   private static Moves moves(NodeClient client) throws IOException {
@@ -175,7 +199,7 @@ final class RingCommand implements Callable<Integer> {
   }
 
   /** Asks again while waiting can help, and shows each new reason. */
-  private String awaitSafety(NodeClient client) throws IOException {
+  private RingAnswer awaitSafety(NodeClient client) throws IOException {
     String before = "";
     while (true) {
       try {

@@ -3,6 +3,7 @@ package io.cartwheel.server.cli;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -13,6 +14,7 @@ import org.jspecify.annotations.NullMarked;
 final class RingWords {
   private static final Set<String> CLUSTER_REPORTS =
       Set.of(
+          "commandstats",
           "conflicts",
           "explain",
           "gateways",
@@ -23,12 +25,13 @@ final class RingWords {
           "plan",
           "policy",
           "readonly",
+          "slowlog",
           "status",
           "transfers",
           "where");
 
   private static final Set<String> CLUSTER_CHANGES =
-      Set.of("clear", "commit", "join", "leave", "remove", "replace", "weight");
+      Set.of("clear", "commit", "dismiss", "join", "leave", "remove", "replace", "weight");
 
   /** These concern the cluster, and their second word says whether they change it. */
   private static final Set<String> WITH_ACTION =
@@ -36,7 +39,28 @@ final class RingWords {
 
   private static final Set<String> READING_ACTIONS = Set.of("list", "status");
 
+  private static final Set<String> ABOUT_ONE_NODE =
+      Set.of(
+          "compact",
+          "drain",
+          "hints",
+          "oktostop",
+          "repair",
+          "retire",
+          "scrub",
+          "sync",
+          "unblock",
+          "undrain");
+
   private RingWords() {}
+
+  /** The first words that this release knows. */
+  static List<String> all() {
+    return Stream.of(CLUSTER_REPORTS, CLUSTER_CHANGES, WITH_ACTION, ABOUT_ONE_NODE)
+        .flatMap(Set::stream)
+        .sorted()
+        .toList();
+  }
 
   /** Whether the words mean the same at any member, unlike "drain this node". */
   static boolean concernCluster(List<String> words) {
@@ -55,7 +79,7 @@ final class RingWords {
         || (first.equals("hints") && words.size() == 1);
   }
 
-  private static String lower(List<String> words, int index) {
+  static String lower(List<String> words, int index) {
     return index < words.size() ? words.get(index).toLowerCase(Locale.ROOT) : "";
   }
 }

@@ -105,7 +105,9 @@ final class RotateCommand implements Callable<Integer> {
   /** No message repeats a word, which may be a password that was meant as the new one. */
   private void checkUsage() {
     if (!subject.equals(STATUS) && !Rotation.subjects().contains(subject)) {
-      throw UserError.usage("rotate: what is to change? allowed: secret, password, ca, status");
+      throw UserError.usage(
+          "rotate: what is to change? "
+              + Typos.advice(subject, List.of("secret", "password", "ca", STATUS)));
     } else if (paths.isEmpty() || paths.contains("")) {
       throw UserError.usage("rotate: no directory given; allowed: one that init has written");
     } else if (subject.equals(STATUS) && (switches || finishes || isForced)) {

@@ -1,11 +1,15 @@
 package io.cartwheel.server.cli;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
 /** Columns of text for people. */
 final class TextTable {
+  /** The only name in the pairs of a line that is plain text. */
+  static final String PROSE = "text";
+
   private TextTable() {}
 
   /**
@@ -17,13 +21,13 @@ final class TextTable {
     List<List<String>> all = new ArrayList<>();
     all.add(headings);
     all.addAll(rows);
+    int[] widths = new int[headings.size()];
+    Arrays.setAll(widths, i -> all.stream().mapToInt(row -> row.get(i).length()).max().orElse(0));
     List<String> lines = new ArrayList<>();
     for (List<String> row : all) {
       StringBuilder line = new StringBuilder();
       for (int i = 0; i < row.size(); i++) {
-        int column = i;
-        int width = all.stream().mapToInt(other -> other.get(column).length()).max().orElse(0);
-        line.append(row.get(i)).append(" ".repeat(width - row.get(i).length() + 2));
+        line.append(row.get(i)).repeat(' ', widths[i] - row.get(i).length() + 2);
       }
       lines.add(line.toString().stripTrailing());
     }
@@ -41,7 +45,9 @@ final class TextTable {
     for (int i = 0; i < lines.size(); i = next) {
       List<String> names = List.copyOf(pairs.get(i).keySet());
       next = i + 1;
-      while (next < lines.size() && names.equals(List.copyOf(pairs.get(next).keySet()))) {
+      while (next < lines.size()
+          && !names.equals(List.of(PROSE))
+          && names.equals(List.copyOf(pairs.get(next).keySet()))) {
         next++;
       }
       List<List<String>> rows = new ArrayList<>();

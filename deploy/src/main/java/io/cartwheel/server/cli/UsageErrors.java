@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 import io.cartwheel.server.support.UserError;
 import java.nio.file.InvalidPathException;
 import java.util.Comparator;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.MissingParameterException;
@@ -50,10 +51,18 @@ final class UsageErrors {
   /** Shows only the name of the option, because the rest may be a password. */
   static UserError unknown(String argument, CommandSpec command) {
     Matcher name = OPTION_NAME.matcher(argument);
+    String allowed = "allowed: " + options(command);
+    if (!name.lookingAt()) {
+      return UserError.usage("an argument belongs to no option; " + allowed);
+    }
+    List<String> names =
+        command.options().stream()
+            .filter(option -> !option.hidden())
+            .map(OptionSpec::longestName)
+            .filter(known -> known.startsWith("--"))
+            .toList();
     return UserError.usage(
-        (name.lookingAt() ? "option '" + name.group() + "'" : "an argument belongs to no option")
-            + "; allowed: "
-            + options(command));
+        "option '" + name.group() + "'; " + Typos.question(name.group(), names).orElse(allowed));
   }
 
   static UserError invalidPath(InvalidPathException cause) {

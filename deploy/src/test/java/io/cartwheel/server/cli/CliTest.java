@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.resp.command.ring.RingCommands;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -17,7 +18,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,7 +41,18 @@ class CliTest {
           """
           server --frob           | option '--frob'; allowed: --config FILE, -Dkey=value, --check, --check-start, --help
           server --frob --help    | option '--frob'; allowed: --config FILE, -Dkey=value, --check, --check-start, --help
-          server --conf x         | option '--conf'; allowed: --config FILE, -Dkey=value, --check, --check-start, --help
+          server --conf x         | option '--conf'; did you mean '--config'?
+          doctor --jsno           | option '--jsno'; did you mean '--json'?
+          docter                  | unknown command 'docter'; did you mean 'doctor'?
+          --verison               | unknown command '--verison'; did you mean '--version'?
+          ring stauts             | ring: unknown action; did you mean 'status'?
+          backup lsit d           | backup: unknown action; did you mean 'list'?
+          backup secret d         | backup: unknown action; allowed: create, list, verify, prune
+          config ste a b          | config: did you mean 'set'?
+          import verfy            | import: no such file or action; did you mean 'verify'?
+          rotate pasword d        | rotate: what is to change? did you mean 'password'?
+          config get fsync        | fsync is a setting of each keyspace; run cartwheel ring keyspace list
+          config set fsync always | fsync is a setting of each keyspace; run cartwheel ring keyspace set default fsync VALUE, or give a prefix in place of default
           server --pass=secret    | option '--pass'; allowed: --config FILE, -Dkey=value, --check, --check-start, --help
           server -psecret         | option '-p'; allowed: --config FILE, -Dkey=value, --check, --check-start, --help
           server -host            | option '-h'; allowed: --config FILE, -Dkey=value, --check, --check-start, --help
@@ -104,6 +118,54 @@ class CliTest {
   }
 
   @Test
+  void everyCommand_hasItsOwnHelp_withExamplesThatParse() throws Exception {
+    List<String> commands =
+        Pattern.compile("(?m)^  ([a-z]+)  ")
+            .matcher(run("--help").out)
+            .results()
+            .map(m -> m.group(1))
+            .toList();
+    assertTrue(commands.containsAll(List.of("server", "ring", "completion")), commands::toString);
+    for (String command : commands) {
+      assertHelpOf(command);
+      for (HelpTopics.Topic action : new HelpTopics().actionsOf(command)) {
+        String help = assertHelpOf(command + " " + action.action());
+        action.options().forEach(option -> assertTrue(help.contains("  " + option), help));
+      }
+    }
+    assertEquals(List.of(), started);
+  }
+
+  private String assertHelpOf(String words) throws Exception {
+    Ended help = run((words + " --help").split(" "));
+    assertEquals(new Ended(0, run(("help " + words).split(" ")).out, ""), help);
+    assertTrue(help.out.matches("(?s)usage: (sudo )?cartwheel " + words + "\\b.*"), help.out);
+    String examples = help.out.split("\nexamples:\n", 2)[1].split("\n\n", 2)[0];
+    for (String example : examples.lines().toList()) {
+      assertTrue(example.contains("cartwheel " + words), example);
+      // The parser refuses a wrong option before it prints the help.
+      String typed = example.replaceAll("^.*?cartwheel |[')]", "") + " --help";
+      assertEquals(0, run(typed.split(" ")).code, example);
+    }
+    return help.out;
+  }
+
+  @Test
+  void everySubcommandOfRing_isAnActionWithHelp() {
+    Set<String> actions = new TreeSet<>(Set.of("status"));
+    RingCommands.specs()
+        .getFirst()
+        .subcommands()
+        .forEach(one -> actions.add(one.name().replace("ring|", "")));
+
+    assertEquals(List.copyOf(actions), RingWords.all());
+    assertEquals(
+        List.copyOf(actions),
+        new HelpTopics()
+            .actionsOf("ring").stream().map(HelpTopics.Topic::action).sorted().toList());
+  }
+
+  @Test
   void noArguments_isWrongUsage() throws Exception {
     assertEquals(new Ended(2, "", run("--help").out), run());
   }
@@ -142,6 +204,7 @@ class CliTest {
           ring where --json -p PORT              | RING where --json
           ring explain -p -f -p PORT             | RING explain -p -f
           ring -p PORT where --                  | RING where --
+          ring -p PORT -- where --help           | RING where --help
           ring keyspace set -h n 1 -p PORT       | RING keyspace set -h n 1
           ring -p PORT -- join --json -h         | RING join --json -h
           """)
