@@ -10,7 +10,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * How a {@link Session} ends: which of the commands that it has received are still carried out, and
+ * How a {@code Session} ends: which of the commands that it has received are still carried out, and
  * when its socket is closed. On the session's loop, unless said otherwise.
  */
 @NullMarked
@@ -67,7 +67,7 @@ final class SessionClosing {
     }
   }
 
-  private final Session session;
+  private final SessionTurn.Host session;
   private final Channel channel;
   private final SessionCaller caller;
   private final SessionMemory.Parts parts;
@@ -86,7 +86,7 @@ final class SessionClosing {
   private boolean mayBeLate;
 
   SessionClosing(
-      Session session,
+      SessionTurn.Host session,
       Channel channel,
       SessionCaller caller,
       SessionMemory.Parts parts,

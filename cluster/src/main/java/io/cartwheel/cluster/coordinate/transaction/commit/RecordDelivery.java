@@ -4,8 +4,10 @@ import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.environment.Invariants;
 import io.cartwheel.cluster.message.BulkMessages;
+import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
+import io.cartwheel.cluster.shard.Calls;
 import io.cartwheel.cluster.threshold.ClusterThreshold;
 import io.cartwheel.cluster.threshold.Threshold;
 import io.cartwheel.cluster.version.RequestId;
@@ -17,6 +19,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,12 +78,13 @@ public final class RecordDelivery extends Operation {
     void onEnded(boolean isDelivered);
   }
 
-  final RequestId attemptId;
+  private final RequestId attemptId;
   private final Listener listener;
   private final ArrayDeque<CommitRecord.Share> waiting = new ArrayDeque<>();
   private final Set<ShareDelivery> running = new LinkedHashSet<>();
   private final ApplyOutbox outbox;
   private final WitnessMerges merges;
+  private final Shares shares = new Shares();
   private Phase phase;
   private long runningBytes;
   private int belowQuorum;
@@ -140,24 +144,18 @@ public final class RecordDelivery extends Operation {
     advance();
   }
 
-  void deliver(NodeName to, BulkMessages.Part part, ApplyOutbox.@Nullable Waiter waiter) {
-    if (!merges.tryAwait(to, part, waiter)) {
-      outbox.add(to, part, waiter);
-    }
-  }
-
-  void advance() {
+  private void advance() {
     Threshold window = shard.thresholds().get(ClusterThreshold.DELIVERY_BYTES);
     while (!waiting.isEmpty() && !window.isReachedBy(runningBytes)) {
       CommitRecord.Share share = waiting.remove();
       if (share.hasRows()) {
-        ShareDelivery delivery = new ShareDelivery(shard, this, share);
+        ShareDelivery delivery = new ShareDelivery(shard, shares, share);
         running.add(delivery);
         runningBytes += delivery.mergeBytes();
         delivery.start();
         delivery.onProgress();
       } else {
-        unlock(shard, share, (to, part) -> deliver(to, part, null));
+        unlock(shard, share, (to, part) -> shares.deliver(to, part, null));
       }
     }
     outbox.flush();
@@ -207,37 +205,63 @@ public final class RecordDelivery extends Operation {
     listener.onLate(awaited::get, fewestOwners);
   }
 
-  /** A share has met its write quorum, with so many owners among the nodes that have the rows. */
-  void onShareQuorum(int owners) {
-    fewestOwners = Math.min(fewestOwners, owners);
-    if (--belowQuorum == 0) {
-      phase = phase.to(Phase.COMPLETING);
-      if (!isPatchLost) {
-        listener.onQuorum(fewestOwners);
+  private final class Shares implements ShareDelivery.Host {
+    @Override
+    public RequestId attemptId() {
+      return attemptId;
+    }
+
+    @Override
+    public long call(NodeName to, Calls.Answer answer, LongFunction<Message> message) {
+      return RecordDelivery.this.call(to, answer, message);
+    }
+
+    @Override
+    public void deliver(NodeName to, BulkMessages.Part part, ApplyOutbox.@Nullable Waiter waiter) {
+      if (!merges.tryAwait(to, part, waiter)) {
+        outbox.add(to, part, waiter);
       }
     }
-  }
 
-  void onPatchLost() {
-    isPatchLost = true;
-  }
+    @Override
+    public void onReplied(long call) {
+      closeCall(call);
+    }
 
-  /** A share has no slice on its way any more. */
-  void onShareEnded(ShareDelivery share) {
-    if (running.remove(share)) {
-      runningBytes -= share.mergeBytes();
-      if (!share.hasQuorum()) {
-        failedPartitions.set(share.partition());
+    @Override
+    public void wakeAt(long nanos) {
+      setTimerAt(nanos);
+    }
+
+    @Override
+    public void onShareQuorum(int owners) {
+      fewestOwners = Math.min(fewestOwners, owners);
+      if (--belowQuorum == 0) {
+        phase = phase.to(Phase.COMPLETING);
+        if (!isPatchLost) {
+          listener.onQuorum(fewestOwners);
+        }
       }
     }
-  }
 
-  /** The shares' calls and timers are this operation's, and end with it. */
-  void onReplied(long call) {
-    closeCall(call);
-  }
+    @Override
+    public void onPatchLost() {
+      isPatchLost = true;
+    }
 
-  void wakeAt(long nanos) {
-    setTimerAt(nanos);
+    @Override
+    public void onShareEnded(ShareDelivery share) {
+      if (running.remove(share)) {
+        runningBytes -= share.mergeBytes();
+        if (!share.hasQuorum()) {
+          failedPartitions.set(share.partition());
+        }
+      }
+    }
+
+    @Override
+    public void advance() {
+      RecordDelivery.this.advance();
+    }
   }
 }

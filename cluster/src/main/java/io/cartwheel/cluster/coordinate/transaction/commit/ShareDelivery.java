@@ -13,6 +13,7 @@ import io.cartwheel.cluster.message.TransactionMessages.Verdict;
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Quorum;
+import io.cartwheel.cluster.version.RequestId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings one share of a {@link RecordDelivery} to its owners, or to the nodes that stand in for
+ * Brings one share of a {@code RecordDelivery} to its owners, or to the nodes that stand in for
  * them. Each gets the slices in order. On the shard's loop only.
  */
 @NullMarked
@@ -31,7 +32,30 @@ final class ShareDelivery extends QuorumWrite {
    */
   private static final int PATIENCE = 2;
 
-  private final RecordDelivery delivery;
+  /** The delivery of the whole record. The shares' calls and timers end with it. */
+  interface Host extends ApplyOutbox.Caller {
+    RequestId attemptId();
+
+    /** Sends a slice with those of other shares, unless a witness merges it from its record. */
+    void deliver(NodeName to, BulkMessages.Part part, ApplyOutbox.@Nullable Waiter waiter);
+
+    void onReplied(long call);
+
+    void wakeAt(long nanos);
+
+    /** A share has met its write quorum, with so many owners among the nodes that have the rows. */
+    void onShareQuorum(int owners);
+
+    void onPatchLost();
+
+    /** A share has no slice on its way any more. */
+    void onShareEnded(ShareDelivery share);
+
+    /** Begins the shares that have room now, and sends what has been collected. */
+    void advance();
+  }
+
+  private final Host delivery;
   private final CommitRecord.Share share;
   private final long sliceBytes;
   private final long mergeBytes;
@@ -48,7 +72,7 @@ final class ShareDelivery extends QuorumWrite {
   private @Nullable FallbackRule rule;
   private boolean hasQuorum;
 
-  ShareDelivery(RequestShard shard, RecordDelivery delivery, CommitRecord.Share share) {
+  ShareDelivery(RequestShard shard, Host delivery, CommitRecord.Share share) {
     super(shard, shard.ring().owners(share.partition(), share.copies()), share.copies());
     this.delivery = delivery;
     this.share = share;
@@ -264,7 +288,7 @@ final class ShareDelivery extends QuorumWrite {
           id,
           owners.partition(),
           owners.epoch(),
-          delivery.attemptId,
+          delivery.attemptId(),
           share.slices().get(index),
           shard.hybrid().now(),
           target.equals(owner) ? null : owner);

@@ -36,7 +36,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@linkplain Phase phases} of a validated {@link BatchAttempt}: commits its changes as one
+ * The {@linkplain Phase phases} of a validated {@code BatchAttempt}: commits its changes as one
  * record, delivers that, and answers the members. On the shard's loop only.
  */
 @NullMarked
@@ -47,7 +47,7 @@ final class AttemptCommit implements RecordSender.Listener, RecordDelivery.Liste
   private final Attempt attempt;
   private final List<Member<?>> members;
   private final Workspace workspace;
-  private final BatchAttempt.Listener listener;
+  private final AttemptListener listener;
 
   /** Null before {@link Phase#PROPOSING}. */
   private @Nullable CommitRecord record;
@@ -63,7 +63,7 @@ final class AttemptCommit implements RecordSender.Listener, RecordDelivery.Liste
   /** The nodes that are told when they may delete the record. */
   private List<NodeName> holders = List.of();
 
-  AttemptCommit(AttemptState state, Workspace workspace, BatchAttempt.Listener listener) {
+  AttemptCommit(AttemptState state, Workspace workspace, AttemptListener listener) {
     this.state = state;
     this.executor = state.executor;
     this.shard = executor.shard();

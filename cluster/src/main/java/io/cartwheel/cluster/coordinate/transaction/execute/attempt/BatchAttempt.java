@@ -28,7 +28,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,37 +37,10 @@ import org.jspecify.annotations.Nullable;
  * #runOnThread}.
  */
 public final class BatchAttempt implements Run.Host {
-  /** The batch; the attempt is either aborted or decided. */
-  public interface Listener {
-    /** Adds to the batch, and returns, the queued transactions that declare only these keys. */
-    List<Member<?>> admitLatecomers(Set<Key> loaded);
-
-    /**
-     * Takes the members that cannot run without these keys out of the batch, and returns them. Only
-     * a shared batch leaves keys behind.
-     */
-    default List<Member<?>> dismiss(Predicate<Key> isLeftBehind) {
-      return List.of();
-    }
-
-    /**
-     * @param running the member whose run it ended; null if none was running
-     */
-    void onAborted(Abort why, @Nullable Member<?> running);
-
-    /** The members are going to be answered, and the next batch may ask for the locks. */
-    void onDecided();
-
-    /**
-     * Follows {@link #onDecided} if the attempt was in doubt, and turns out not to have committed.
-     */
-    void runAgain(Member<?> member);
-  }
-
   private final ExecutorShard executor;
   private final RequestShard shard;
   private final List<Member<?>> members;
-  private final Listener listener;
+  private final AttemptListener listener;
   private final AttemptState state;
   private final KeySources sources;
   private final Workspace workspace;
@@ -84,7 +56,10 @@ public final class BatchAttempt implements Run.Host {
   private boolean isInRunLoop;
 
   public BatchAttempt(
-      ExecutorShard executor, AttemptPlan plan, ExecutorMemory.Account memory, Listener listener) {
+      ExecutorShard executor,
+      AttemptPlan plan,
+      ExecutorMemory.Account memory,
+      AttemptListener listener) {
     this.executor = executor;
     this.shard = executor.shard();
     this.listener = listener;

@@ -5,6 +5,7 @@ import io.cartwheel.cluster.coordinate.operation.FallbackRule;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.ReachableQuorum;
+import io.cartwheel.cluster.coordinate.transaction.execute.attempt.AttemptListener;
 import io.cartwheel.cluster.coordinate.transaction.execute.attempt.AttemptPlan;
 import io.cartwheel.cluster.coordinate.transaction.execute.attempt.BatchAttempt;
 import io.cartwheel.cluster.coordinate.transaction.execute.context.Abort;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * Transactions that run and commit together. It makes attempts until one is decided; all have the
  * batch's age, so that it becomes the oldest in the end and no other can wound it.
  */
-final class Batch extends Operation implements BatchAttempt.Listener {
+final class Batch extends Operation implements AttemptListener {
   /** For {@link Listener#onEnded}: the last attempt met no fault. */
   static final long NO_FAULT = Long.MAX_VALUE;
 
@@ -62,7 +63,7 @@ final class Batch extends Operation implements BatchAttempt.Listener {
     /** The member has left the batch, because it needs a key that is blocked or lacks owners. */
     void onBlocked(Member<?> member, Key key);
 
-    /** As {@link BatchAttempt.Listener#runAgain}. */
+    /** As {@link AttemptListener#runAgain}. */
     void runAgain(Member<?> member);
   }
 

@@ -2,6 +2,7 @@ package io.cartwheel.cluster.coordinate.transaction.execute.schedule;
 
 import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.TransactionMetrics;
+import io.cartwheel.cluster.coordinate.transaction.execute.attempt.AttemptListener;
 import io.cartwheel.cluster.coordinate.transaction.execute.attempt.AttemptPlan;
 import io.cartwheel.cluster.coordinate.transaction.execute.attempt.BatchAttempt;
 import io.cartwheel.cluster.coordinate.transaction.execute.context.Abort;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * for any reason, all parts do. On its shard's loop only.
  */
 @NullMarked
-final class SharedBatch extends Operation implements BatchAttempt.Listener {
+final class SharedBatch extends Operation implements AttemptListener {
   /** The transactions that would otherwise form one batch. */
   record Part(List<Member<?>> members, Batch.Listener lane) {
     boolean declaresAny(Predicate<Key> which) {
