@@ -129,4 +129,23 @@ class ConsoleDoctorTest {
       leave();
     }
   }
+
+  @Test
+  void waitingNodeThatIsStopped_isListedNoMore() {
+    try (TestCluster cluster = TestCluster.start(1)) {
+      openOverview(cluster.node(0));
+      TestNode waiting = cluster.add("cartwheel.node.name=newcomer").start();
+      browser.awaitText("#arrivals a", "newcomer");
+      browser.awaitText("#doctor", "newcomer");
+
+      waiting.stop();
+
+      browser.find("#arrivals[hidden]");
+      Await.until(
+          "the doctor's finding is gone",
+          60_000,
+          () -> !browser.texts("#doctor").get(0).contains("newcomer"));
+      leave();
+    }
+  }
 }
