@@ -275,7 +275,7 @@
                      a write to a channel that fails closes it, and the close is what is handled. Identity: a merge
                      that brings nothing returns the same object. Mutability: an empty result is List.of(), which
                      allocates nothing. The rest: matters of taste. -->
-                <arg>-Xplugin:ErrorProne -Xep:ArrayRecordComponent:OFF -Xep:MissingSummary:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:ReferenceEquality:OFF -Xep:MixedMutabilityReturnType:OFF -Xep:NonApiType:OFF -Xep:UnnecessaryLambda:OFF -Xep:BadImport:OFF -Xep:JavaLangClash:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:IfChainToSwitch:OFF -Xep:InlineFormatString:OFF -XepOpt:NullAway:AnnotatedPackages=io.cartwheel</arg>
+                <arg>-Xplugin:ErrorProne -Xep:ArrayRecordComponent:OFF -Xep:MissingSummary:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:ReferenceEquality:OFF -Xep:MixedMutabilityReturnType:OFF -Xep:NonApiType:OFF -Xep:UnnecessaryLambda:OFF -Xep:BadImport:OFF -Xep:JavaLangClash:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:InlineFormatString:OFF -XepOpt:NullAway:AnnotatedPackages=io.cartwheel</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>

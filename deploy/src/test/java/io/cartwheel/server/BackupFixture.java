@@ -213,14 +213,13 @@ abstract class BackupFixture {
   }
 
   static String shown(Reply reply) {
-    if (reply instanceof Reply.Array array) {
-      return array.items().stream().map(BackupFixture::shown).toList().toString();
-    } else if (reply instanceof Reply.Bulk bulk) {
-      return new String(bulk.bytes(), ISO_8859_1);
-    } else if (reply instanceof Reply.Int number) {
-      return Long.toString(number.value());
-    }
-    return Replies.isNull(reply) ? "null" : reply.toString();
+    return switch (reply) {
+      case Reply.Array array ->
+          array.items().stream().map(BackupFixture::shown).toList().toString();
+      case Reply.Bulk bulk -> new String(bulk.bytes(), ISO_8859_1);
+      case Reply.Int number -> Long.toString(number.value());
+      default -> Replies.isNull(reply) ? "null" : reply.toString();
+    };
   }
 
   /** The options of an undivided restore that destroys no keys unless all of the backup's fit. */

@@ -111,15 +111,15 @@ class LoneElementsTest {
 
   /** A swap holds the whole pack, but a replica with a gap merges only the changed rows. */
   private static boolean brings(Message message, ElementId element) {
-    if (message instanceof Message.Batch batch) {
-      return batch.messages().stream().anyMatch(part -> brings(part, element));
-    } else if (message instanceof MergeAll all) {
-      return all.parts().stream().anyMatch(part -> brings(part, element));
-    } else if (message instanceof MergeMessages.Merge merge) {
-      return merge.rows().stream().anyMatch(row -> row.entry().equals(element));
-    }
-    return new String(Wire.bytes(message), ISO_8859_1)
-        .contains(new String(element.element(), ISO_8859_1));
+    return switch (message) {
+      case Message.Batch batch -> batch.messages().stream().anyMatch(part -> brings(part, element));
+      case MergeAll all -> all.parts().stream().anyMatch(part -> brings(part, element));
+      case MergeMessages.Merge merge ->
+          merge.rows().stream().anyMatch(row -> row.entry().equals(element));
+      default ->
+          new String(Wire.bytes(message), ISO_8859_1)
+              .contains(new String(element.element(), ISO_8859_1));
+    };
   }
 
   private void closeTheGap() {

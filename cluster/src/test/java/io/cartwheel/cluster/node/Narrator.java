@@ -90,87 +90,82 @@ final class Narrator {
   }
 
   private String words(Message message) {
-    if (message instanceof ForwardMessages.Forward forward) {
-      String key = TestUpdates.text(forward.entries().get(0).key());
-      String update = TestUpdates.text(forward.update());
-      return (update.startsWith("SET ")
-              ? "set " + key + " " + update.substring("SET ".length())
-              : "delete " + key)
-          + (forward.write().retry() ? ", once more" : "");
-    } else if (message instanceof ForwardMessages.Forwarded answer) {
-      return answer.outcome() == ForwardMessages.Forwarded.Outcome.DONE
-          ? "written"
-          : "not written: " + answer.outcome();
-    } else if (message instanceof ReadMessages.ReadRow asked) {
-      return "read "
-          + TestUpdates.text(asked.entry().key())
-          + (asked.versionsOnly() ? ", versions" : "");
-    } else if (message instanceof ReadMessages.RowRead read) {
-      return "it is " + words(read.row()) + (read.current() ? "" : ", perhaps not current");
-    } else if (message instanceof ReadMessages.CheckRow check) {
-      String only = check.counter() == 0 ? "nothing" : dot(check.actor(), check.counter());
-      return "is " + TestUpdates.text(check.entry().key()) + " " + only + "?";
-    } else if (message instanceof ReadMessages.RowChecked checked) {
-      return checked.same() ? "yes" : "no";
-    } else if (message instanceof MergeMessages.Merge merge) {
-      return "merge "
-          + TestUpdates.text(merge.entry().key())
-          + " "
-          + words(merge.row())
-          + (merge.hintFor() == null ? "" : ", and keep it for " + merge.hintFor())
-          + (merge.passesOver() ? ", which has passed owners over" : "")
-          + (merge.replies().isEmpty() ? "" : ", then it is written");
-    } else if (message instanceof MergeMessages.Merged merged) {
-      return "merged"
-          + (merged.held().isEmpty() ? "" : ", beside " + words(merged.held()))
-          + (merged.current() ? "" : ", perhaps not current");
-    } else if (message instanceof MergeMessages.PassedOver) {
-      return "a write has passed you over";
-    }
-    return transactionWords(message);
+    return switch (message) {
+      case ForwardMessages.Forward forward -> {
+        String key = TestUpdates.text(forward.entries().get(0).key());
+        String update = TestUpdates.text(forward.update());
+        yield (update.startsWith("SET ")
+                ? "set " + key + " " + update.substring("SET ".length())
+                : "delete " + key)
+            + (forward.write().retry() ? ", once more" : "");
+      }
+      case ForwardMessages.Forwarded answer ->
+          answer.outcome() == ForwardMessages.Forwarded.Outcome.DONE
+              ? "written"
+              : "not written: " + answer.outcome();
+      case ReadMessages.ReadRow asked ->
+          "read "
+              + TestUpdates.text(asked.entry().key())
+              + (asked.versionsOnly() ? ", versions" : "");
+      case ReadMessages.RowRead read ->
+          "it is " + words(read.row()) + (read.current() ? "" : ", perhaps not current");
+      case ReadMessages.CheckRow check -> {
+        String only = check.counter() == 0 ? "nothing" : dot(check.actor(), check.counter());
+        yield "is " + TestUpdates.text(check.entry().key()) + " " + only + "?";
+      }
+      case ReadMessages.RowChecked checked -> checked.same() ? "yes" : "no";
+      case MergeMessages.Merge merge ->
+          "merge "
+              + TestUpdates.text(merge.entry().key())
+              + " "
+              + words(merge.row())
+              + (merge.hintFor() == null ? "" : ", and keep it for " + merge.hintFor())
+              + (merge.passesOver() ? ", which has passed owners over" : "")
+              + (merge.replies().isEmpty() ? "" : ", then it is written");
+      case MergeMessages.Merged merged ->
+          "merged"
+              + (merged.held().isEmpty() ? "" : ", beside " + words(merged.held()))
+              + (merged.current() ? "" : ", perhaps not current");
+      case MergeMessages.PassedOver _ -> "a write has passed you over";
+      default -> transactionWords(message);
+    };
   }
 
   private String transactionWords(Message message) {
-    if (message instanceof TransactionMessages.Open open) {
-      return "lock and fetch " + text(open.key());
-    } else if (message instanceof TransactionMessages.Granted granted) {
-      return "locked, it is "
-          + words(granted.head())
-          + ", write "
-          + dot(granted.dot().actor(), granted.dot().counter());
-    } else if (message instanceof BulkMessages.LockAll all) {
-      return "lock " + join(all.claims().stream().map(claim -> text(claim.key())));
-    } else if (message instanceof BulkMessages.LockedAll all) {
-      return join(all.results().stream().map(Narrator::words));
-    } else if (message instanceof BulkReadMessages.ReadAll all) {
-      return join(
-          all.keys().stream()
-              .map(one -> "read " + text(one.key()) + (one.wantsContent() ? "" : ", digest")));
-    } else if (message instanceof BulkReadMessages.Answers all) {
-      return join(all.answers().stream().map(this::words));
-    } else if (message instanceof FetchMessages.LockAndFetch all) {
-      return join(
-          all.claims().stream()
-              .map(
-                  one -> (one.wantsKey() ? "lock and fetch " : "lock ") + text(one.claim().key())));
-    } else if (message instanceof FetchMessages.LockedAndFetched all) {
-      return join(all.results().stream().map(one -> words(one)));
-    } else if (message instanceof TransactionMessages.StoreRecord record) {
-      return "store the commit record" + (record.merge() == null ? "" : ", then merge its rows");
-    } else if (message instanceof TransactionMessages.Apply apply) {
-      return words(apply.slice());
-    } else if (message instanceof BulkMessages.AppliedAll all) {
-      return all.refused().isEmpty() ? "merged" : "not merged";
-    } else if (message instanceof TransactionMessages.Inquire inquiry) {
-      return inquiry.fences()
-          ? "deliver the commit record, or fence it"
-          : "are you at work on the transaction?";
-    } else if (message instanceof TransactionMessages.Verdict verdict) {
-      return verdict.yes() ? "yes" : "no";
-    } else if (message instanceof TransactionMessages.ForgetRecord) {
-      return "forget the commit record";
-    }
-    return unfold(message.getClass().getSimpleName());
+    return switch (message) {
+      case TransactionMessages.Open open -> "lock and fetch " + text(open.key());
+      case TransactionMessages.Granted granted ->
+          "locked, it is "
+              + words(granted.head())
+              + ", write "
+              + dot(granted.dot().actor(), granted.dot().counter());
+      case BulkMessages.LockAll all ->
+          "lock " + join(all.claims().stream().map(claim -> text(claim.key())));
+      case BulkMessages.LockedAll all -> join(all.results().stream().map(Narrator::words));
+      case BulkReadMessages.ReadAll all ->
+          join(
+              all.keys().stream()
+                  .map(one -> "read " + text(one.key()) + (one.wantsContent() ? "" : ", digest")));
+      case BulkReadMessages.Answers all -> join(all.answers().stream().map(this::words));
+      case FetchMessages.LockAndFetch all ->
+          join(
+              all.claims().stream()
+                  .map(one ->
+                      (one.wantsKey() ? "lock and fetch " : "lock ") + text(one.claim().key())));
+      case FetchMessages.LockedAndFetched all ->
+          join(all.results().stream().map(one -> words(one)));
+      case TransactionMessages.StoreRecord record ->
+          "store the commit record" + (record.merge() == null ? "" : ", then merge its rows");
+      case TransactionMessages.Apply apply -> words(apply.slice());
+      case BulkMessages.AppliedAll all -> all.refused().isEmpty() ? "merged" : "not merged";
+      case TransactionMessages.Inquire inquiry ->
+          inquiry.fences()
+              ? "deliver the commit record, or fence it"
+              : "are you at work on the transaction?";
+      case TransactionMessages.Verdict verdict -> verdict.yes() ? "yes" : "no";
+      case TransactionMessages.ForgetRecord _ -> "forget the commit record";
+      default -> unfold(message.getClass().getSimpleName());
+    };
   }
 
   private String words(BulkReadMessages.Answer answer) {

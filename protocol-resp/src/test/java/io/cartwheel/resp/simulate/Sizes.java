@@ -60,16 +60,14 @@ record Sizes(Map<Enum<?>, Integer> tiny) {
   }
 
   private static int drawValue(Enum<?> name, SplittableRandom random) {
-    if (name == Limit.TRANSACTION_MEMORY) {
+    return switch ((Object) name) {
       // Less would refuse the workloads' largest transactions.
-      return random.nextInt(1 << 20, 2 << 20);
-    } else if (name == Limit.CLIENT_MEMORY) {
-      return random.nextInt(256 << 10, 1 << 20);
-    } else if (name == SessionThreshold.QUEUE_BYTES) {
+      case Limit.TRANSACTION_MEMORY -> random.nextInt(1 << 20, 2 << 20);
+      case Limit.CLIENT_MEMORY -> random.nextInt(256 << 10, 1 << 20);
       // It is also the size of each write, and long replies would take most of a run's time.
-      return random.nextInt(512, MAX_TINY_BYTES);
-    }
-    return upTo(name.name().endsWith("_BYTES") ? MAX_TINY_BYTES : MAX_TINY_COUNT, random);
+      case SessionThreshold.QUEUE_BYTES -> random.nextInt(512, MAX_TINY_BYTES);
+      default -> upTo(name.name().endsWith("_BYTES") ? MAX_TINY_BYTES : MAX_TINY_COUNT, random);
+    };
   }
 
   /** A number from 1 to {@code most}; each order of magnitude is as likely as the next. */

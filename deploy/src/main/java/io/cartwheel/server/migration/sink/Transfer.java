@@ -94,15 +94,14 @@ public final class Transfer {
   public static Problem problemOf(RdbRecord.Key key, IOException failure) throws IOException {
     Problem.Reason reason;
     String detail = String.valueOf(failure.getMessage());
-    if (failure instanceof TooLargeException) {
-      reason = Problem.Reason.TOO_LARGE;
-    } else if (failure instanceof SkippedKeyException skipped) {
-      reason = skipped.reason();
-    } else if (failure instanceof ErrorReplyException error && error.concernsOneKey()) {
-      reason = Problem.Reason.REFUSED;
-      detail = error.withoutArguments();
-    } else {
-      throw failure;
+    switch (failure) {
+      case TooLargeException _ -> reason = Problem.Reason.TOO_LARGE;
+      case SkippedKeyException skipped -> reason = skipped.reason();
+      case ErrorReplyException error when error.concernsOneKey() -> {
+        reason = Problem.Reason.REFUSED;
+        detail = error.withoutArguments();
+      }
+      default -> throw failure;
     }
     return new Problem(reason, key.database(), key.name(), detail);
   }

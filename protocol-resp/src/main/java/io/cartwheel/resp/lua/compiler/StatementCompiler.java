@@ -115,17 +115,28 @@ final class StatementCompiler {
 
   /** Evaluates a target's table and key; the result emits the store of an operand. */
   private IntConsumer storeTo(Expression target, List<Expression> assignedEarlier) {
-    if (target instanceof Local local) {
-      return value -> out.move(local.variable().register, value);
-    } else if (target instanceof Expression.Upvalue upvalue) {
-      return value -> out.emit(Opcode.SET_UPVALUE, 0, upvalue.index(), value);
-    } else if (target instanceof Chain chain) {
-      Expression owner = chain.withoutLast();
-      int table = stableOperand(owner, assignedEarlier);
-      int key = stableOperand(((Binary) chain.last()).right(), assignedEarlier);
-      return value -> out.emit(Opcode.SET_FIELD, table, key, value, owner.name());
-    }
-    return value -> out.emit(Opcode.SET_GLOBAL, 0, out.constant(target.name().text()), value);
+    return switch (target) {
+      case Local local -> value -> out.move(local.variable().register, value);
+      case Expression.Upvalue upvalue ->
+          value -> out.emit(Opcode.SET_UPVALUE, 0, upvalue.index(), value);
+      case Chain chain -> {
+        Expression owner = chain.withoutLast();
+        int table = stableOperand(owner, assignedEarlier);
+        int key = stableOperand(((Binary) chain.last()).right(), assignedEarlier);
+        yield value -> out.emit(Opcode.SET_FIELD, table, key, value, owner.name());
+      }
+      case Expression.Global global ->
+          value -> out.emit(Opcode.SET_GLOBAL, 0, out.constant(global.name().text()), value);
+      case Expression.Constant _,
+          Expression.Vararg _,
+          Expression.Parenthesized _,
+          Expression.Unary _,
+          Expression.Concatenation _,
+          Expression.Logical _,
+          Expression.Table _,
+          Expression.Function _ ->
+          throw new IllegalArgumentException("the parser allows no assignment to " + target);
+    };
   }
 
   /** In {@code t[i], i = 1, 2} the key is the old {@code i}. */

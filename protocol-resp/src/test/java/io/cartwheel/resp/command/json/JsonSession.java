@@ -31,15 +31,12 @@ final class JsonSession {
   }
 
   private static String shown(Reply reply) {
-    if (reply instanceof Reply.Array array) {
-      return array.items().stream()
-          .map(JsonSession::shown)
-          .collect(Collectors.joining(" ", "(", ")"));
-    } else if (reply instanceof Reply.Bulk bulk) {
-      return new String(bulk.bytes(), UTF_8);
-    } else if (reply instanceof Reply.Null) {
-      return "nil";
-    }
-    return new String(RespEncoder.encode(reply, 3), UTF_8).strip();
+    return switch (reply) {
+      case Reply.Array array ->
+          array.items().stream().map(JsonSession::shown).collect(Collectors.joining(" ", "(", ")"));
+      case Reply.Bulk bulk -> new String(bulk.bytes(), UTF_8);
+      case Reply.Null _ -> "nil";
+      default -> new String(RespEncoder.encode(reply, 3), UTF_8).strip();
+    };
   }
 }

@@ -9,6 +9,7 @@ import io.cartwheel.cluster.coordinate.transaction.execute.context.Member;
 import io.cartwheel.cluster.coordinate.transaction.execute.context.Turns;
 import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.message.FetchMessages.Content;
+import io.cartwheel.cluster.message.FetchMessages.NoContent;
 import io.cartwheel.cluster.message.FetchMessages.PackedRows;
 import io.cartwheel.cluster.message.FetchMessages.PlainRow;
 import io.cartwheel.cluster.message.FetchMessages.Snapshot;
@@ -320,15 +321,16 @@ public final class Workspace {
 
   /** Loads what has come with a key's lock, if anything; returns false if it is stale. */
   public boolean onContent(WorkspaceKey key, Content content) {
-    if (content instanceof Snapshot snapshot) {
-      return onGranted(key, snapshot.granted());
-    } else if (content instanceof PlainRow plain) {
-      return load(key, PackBase.ofPlain(new StoredRow(plain.row(), null)), plain.dot());
-    } else if (content instanceof PackedRows packed) {
-      PackBase base = PackBase.tryDecode(packed.bytes());
-      return base != null && load(key, base, packed.dot());
-    }
-    return true;
+    return switch (content) {
+      case Snapshot snapshot -> onGranted(key, snapshot.granted());
+      case PlainRow plain ->
+          load(key, PackBase.ofPlain(new StoredRow(plain.row(), null)), plain.dot());
+      case PackedRows packed -> {
+        PackBase base = PackBase.tryDecode(packed.bytes());
+        yield base != null && load(key, base, packed.dot());
+      }
+      case NoContent _ -> true;
+    };
   }
 
   private boolean load(WorkspaceKey key, PackBase base, Dot dot) {
