@@ -63,7 +63,7 @@ record Caller(
   }
 
   long sizeBytes() {
-    return 109 + (permissions.isAll() ? 0 : permissions.encoded().length);
+    return 109L + (permissions.isAll() ? 0 : permissions.encoded().length);
   }
 
   void write(ByteWriter out) {
