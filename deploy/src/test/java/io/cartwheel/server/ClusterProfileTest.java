@@ -1,7 +1,10 @@
 package io.cartwheel.server;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.util.Base64;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -25,6 +28,25 @@ class ClusterProfileTest extends GatewayFixture {
     assertFinds("name\nincr\ncalls\n1\nmicros\n\\d+\nrejected\n0\nfailed\n1", statistics);
     assertFinds("send 'ring\\|slowlog' to a member", ask(gateway, "RING SLOWLOG"));
     assertFinds("COUNT must be > 0", ask(member, "RING SLOWLOG COUNT 0"));
+  }
+
+  @Test
+  void console_showsAGatewaysSlowCommandsAndHotKeys_atEveryNode() throws Exception {
+    OneNode member = member();
+    OneNode busy = gateway(member, "slowlog-log-slower-than=0");
+    OneNode idle = gateway(member, "node.name=idle");
+    String key = Base64.getEncoder().encodeToString("basket".getBytes(UTF_8));
+
+    for (OneNode asked : List.of(member, busy, idle)) {
+      for (String page : List.of("/api/slowlog", "/api/hotkeys")) {
+        await(
+            () -> {
+              assertEquals("OK", ask(busy, "SET basket tea"));
+              return HttpCall.get(asked.httpPort(), page).body();
+            },
+            key);
+      }
+    }
   }
 
   @Test

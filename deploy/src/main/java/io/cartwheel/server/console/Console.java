@@ -46,7 +46,8 @@ public final class Console {
   }
 
   public void addTo(Router router) {
-    ClusterStatus status = new ClusterStatus(node, new Reports(inspector), checkup);
+    Reports reports = new Reports(inspector);
+    ClusterStatus status = new ClusterStatus(node, reports, checkup);
     KeySearch search = new KeySearch(inspector, port);
     KeyContents contents = new KeyContents(port);
     Replicas replicas = new Replicas(node, inspector);
@@ -67,11 +68,13 @@ public final class Console {
     router.get(
         "/api/slowlog",
         Access.DATA,
-        json(keyWorkers, needing(() -> SlowCommands.of(node), "SLOWLOG", "GET")));
+        json(keyWorkers, needing(() -> SlowCommands.collect(node, reports), "SLOWLOG", "GET")));
     router.get("/api/keys", Access.DATA, json(keyWorkers, search::keys));
     router.get("/api/conflicts", Access.DATA, json(keyWorkers, search::conflicts));
     router.get(
-        "/api/hotkeys", Access.DATA, json(keyWorkers, request -> BusyKeys.of(node, request)));
+        "/api/hotkeys",
+        Access.DATA,
+        json(keyWorkers, request -> BusyKeys.of(node.ring(), reports, request)));
     router.get("/api/key", Access.DATA, json(keyWorkers, contents::read));
     router.get("/api/replicas", Access.DATA, json(keyWorkers, replicas::compare));
     router.post("/api/merge", json(keyWorkers, merge::write));

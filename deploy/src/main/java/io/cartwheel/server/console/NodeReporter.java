@@ -9,6 +9,7 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.state.NodeState;
 import io.cartwheel.cluster.transport.frame.TransportMetrics;
 import io.cartwheel.resp.command.CommandTable;
+import io.cartwheel.resp.command.PeerProbe;
 import io.cartwheel.resp.command.PeerProbe.CommandTotals;
 import io.cartwheel.resp.command.Services;
 import io.cartwheel.resp.command.server.InfoSections;
@@ -72,6 +73,12 @@ public final class NodeReporter implements Inspector.Reporter {
       relayDetails(name.substring(Reports.DETAILS_OF.length()), reply);
     } else if (name.equals(Reports.GATEWAY_STATUSES)) {
       relayGatewayStatuses(reply);
+    } else if (name.equals(Reports.CLUSTER_SLOW_LOG)) {
+      PeerProbe peers = node.process().peers();
+      peers.slowCommands(found -> replyOnWorker(() -> SlowCommands.of(node, found), reply));
+    } else if (name.equals(Reports.CLUSTER_HOT_KEYS)) {
+      inspector.hotKeys(
+          found -> replyOnWorker(() -> BusyKeys.Counts.of(node.ring(), found).forGateway(), reply));
     }
   }
 

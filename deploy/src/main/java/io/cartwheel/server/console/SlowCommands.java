@@ -9,11 +9,16 @@ import java.util.List;
 /**
  * The slow logs of all nodes as one, the latest first.
  *
- * @param thresholdMicros this node's {@code slowlog-log-slower-than}
+ * @param thresholdMicros the {@code slowlog-log-slower-than} of the node that has collected them
  */
 record SlowCommands(long thresholdMicros, List<SlowCommand> commands, List<String> silentNodes) {
-  static SlowCommands of(Services node) {
-    Gathered<PeerProbe.SlowCommand> log = Waiting.forResult(node.process().peers()::slowCommands);
+  static SlowCommands collect(Services node, Reports reports) {
+    return reports
+        .collectedByMember(node.ring(), Reports.CLUSTER_SLOW_LOG, SlowCommands.class)
+        .orElseGet(() -> of(node, Waiting.forResult(node.process().peers()::slowCommands)));
+  }
+
+  static SlowCommands of(Services node, Gathered<PeerProbe.SlowCommand> log) {
     return new SlowCommands(
         node.config().slowLogMicros(),
         log.items().stream().map(SlowCommand::of).toList(),
