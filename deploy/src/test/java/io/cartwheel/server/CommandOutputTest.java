@@ -212,6 +212,14 @@ class CommandOutputTest extends GatewayFixture {
   }
 
   @Test
+  void wrongArgumentsOfAnAction_areAnsweredWithItsUsage() throws Exception {
+    assertFinds(
+        "syntax error; usage: cartwheel ring slowlog \\[count N]",
+        tool("ring slowlog get 50").err());
+    assertFinds("; usage: cartwheel ring dismiss GATEWAY", tool("ring dismiss").err());
+  }
+
+  @Test
   void doctorAndConfig_printTextOrJson() throws Exception {
     assertFinds(
         "^cluster \\S+: 1 of 1 nodes answered; gateways: 1\n\n(.*\n)+failures: 0, warnings: \\d+\n$",

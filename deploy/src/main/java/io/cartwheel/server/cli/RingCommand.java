@@ -118,10 +118,25 @@ final class RingCommand implements Callable<Integer> {
         return 0;
       } catch (IOException e) {
         if (!RingWords.onlyRead(words) || !node.failOver(e)) {
-          throw node.failure(e);
+          throw failure(e);
         }
       }
     }
+  }
+
+  /** The node's refusal of wrong arguments does not say which ones are right. */
+  private UserError failure(IOException cause) {
+    UserError failure = node.failure(cause);
+    if (cause instanceof ErrorReplyException refusal
+        && refusal.text().matches("ERR (syntax error|wrong number of arguments).*")) {
+      return new HelpTopics()
+          .actionIn("ring", List.of(action()))
+          .map(topic ->
+              new UserError(
+                  failure.exitCode(), failure.getMessage() + "; usage: " + topic.synopsis()))
+          .orElse(failure);
+    }
+    return failure;
   }
 
   private String action() {
