@@ -14,6 +14,9 @@ import io.cartwheel.cluster.membership.stored.VersionStore;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.request.Failure;
+import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.request.SystemDatabase.Change;
+import io.cartwheel.cluster.request.SystemDatabase.Contents;
 import io.cartwheel.cluster.ring.ClientSettings;
 import io.cartwheel.cluster.state.Condition;
 import io.cartwheel.storage.StorageIterator;
@@ -24,6 +27,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -163,6 +167,29 @@ class VersionRaiseTest {
     cluster.awaitLasting(
         () -> cluster.withGateways().allMatch(m -> m.storedHints().isEmpty()), "handoff");
     assertEquals(List.of("key"), cluster.machine(2).storedKeys());
+  }
+
+  @Test
+  void waitingNode_refusesChangesThatNeedNoMajority() {
+    fillAndStop(3, OLD);
+    List<String> before = contents(0);
+    start(0);
+    cluster.time.advanceMillis(LONG_MILLIS);
+    Node node = cluster.machine(0).node;
+    KeyspaceAdmin keyspaces = node.ring().admin().keyspaces();
+    List<Change> put = List.of(new Change.Put("user", new byte[1]));
+
+    String ofChange =
+        cluster.call(done -> keyspaces.change(UnaryOperator.identity(), true, done), "change");
+    String ofForce = cluster.call(keyspaces::force, "force");
+    Result<Contents> written =
+        cluster.call(done -> node.system().writeEvenInMinority(_ -> put, done), "write");
+
+    assertEquals(node.ring().notReadyReason(), ofChange);
+    assertEquals(node.ring().notReadyReason(), ofForce);
+    assertInstanceOf(Failure.NotReady.class, written.failure());
+    stopCleanly(0);
+    assertEquals(before, contents(0));
   }
 
   @Test
