@@ -64,6 +64,11 @@ final class NodeUpgrade implements UpgradeAdmin {
   }
 
   @Override
+  public boolean isFounding() {
+    return membership.versions().isFounding();
+  }
+
+  @Override
   public Status status() {
     List<MemberStatus> members = members();
     if (membership.awaitsRaise()) {

@@ -36,6 +36,9 @@ public interface UpgradeAdmin {
   /** The version whose formats this node sends and stores. */
   int active();
 
+  /** Whether this node is in a new ring, and is about to activate that ring's version. */
+  boolean isFounding();
+
   /** As this node sees it. */
   Status status();
 

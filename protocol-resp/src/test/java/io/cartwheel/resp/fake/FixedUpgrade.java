@@ -17,6 +17,11 @@ final class FixedUpgrade implements UpgradeAdmin {
   }
 
   @Override
+  public boolean isFounding() {
+    return false;
+  }
+
+  @Override
   public Status status() {
     NodeVersions upgraded = new NodeVersions(new VersionRange(1, 2), StoredVersion.at(1));
     NodeName down = new NodeName("b");

@@ -3,7 +3,10 @@ package io.cartwheel.resp.simulate;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.format.DataFormat;
+import io.cartwheel.cluster.format.VersionRange;
 import io.cartwheel.cluster.kit.VirtualNetwork;
+import io.cartwheel.cluster.membership.stored.Build;
 import io.cartwheel.cluster.state.Condition;
 import java.nio.file.Path;
 import java.util.List;
@@ -47,6 +50,9 @@ class OperatorOrderTest {
   @Test
   void scriptsAndTransactions_waitForTheClusterVersion() {
     simulation = Simulation.prepare(new Setup(1, 3, 1, Set.of(), true), directory);
+    // A ring has the oldest served version from its start, so only a later one must be awaited.
+    Build next = new Build(new VersionRange(1, DataFormat.OLDEST_SERVED + 1), _ -> true);
+    simulation.nodes.forEach(node -> node.build = next);
     simulation.network.setWeather((from, to, message, nanos) ->
         new VirtualNetwork.Passage(
             FaultInjector.isOfStep(message, "TellVersion") ? List.of() : List.of(nanos), false));
