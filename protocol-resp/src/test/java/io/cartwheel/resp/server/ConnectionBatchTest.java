@@ -146,7 +146,9 @@ class ConnectionBatchTest {
     assertEquals(":0", replies.get(8));
     assertTrue(replies.get(9).startsWith("-NOQUORUM"), replies.get(9));
     assertFalse(replies.get(9).endsWith("may still take effect"), replies.get(9));
-    assertEquals(List.of(":0", ":0"), replies.subList(11, 13));
+    assertEquals(":0", replies.get(11));
+    // The message is a step of the batch, and may have arrived.
+    assertTrue(replies.get(12).endsWith("may still take effect"), replies.get(12));
     assertEquals(":0", client.ask("EXISTS", "n"));
   }
 

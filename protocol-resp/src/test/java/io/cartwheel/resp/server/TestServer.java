@@ -13,6 +13,7 @@ import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandSpec.Order;
 import io.cartwheel.resp.command.CommandTable;
+import io.cartwheel.resp.command.GatedCommand;
 import io.cartwheel.resp.command.Handler;
 import io.cartwheel.resp.command.ReplyLength;
 import io.cartwheel.resp.command.ServerFacts;
@@ -132,7 +133,9 @@ final class TestServer implements AutoCloseable {
             .key("RO")
             .build("", Handler.local(call -> Reply.integer(call.clusterVersion())));
     return Commands.forNode(
-        new PooledThreads(), () -> ServerFacts.DEFAULT_REDIS_VERSION, List.of(version));
+        new PooledThreads(),
+        () -> ServerFacts.DEFAULT_REDIS_VERSION,
+        List.of(version, GatedCommand.spec()));
   }
 
   private List<CommandSpec> commands(CommandTable table) {

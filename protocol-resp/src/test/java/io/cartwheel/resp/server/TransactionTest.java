@@ -67,7 +67,7 @@ class TransactionTest {
   @Test
   void commandThatFindsTheNodeStarting_failsItsWholeTransaction() throws Exception {
     server.ring.notReady("waiting for b");
-    String transaction = "MULTI\r\nSET k v\r\nJSON.SET j $ 1\r\nEXEC\r\n";
+    String transaction = "MULTI\r\nSET k v\r\nGATED j\r\nEXEC\r\n";
     String refusal = "-CLUSTERDOWN The cluster is down: this node is still starting\r\n";
 
     client.send(transaction.repeat(3) + "GET k\r\n");
