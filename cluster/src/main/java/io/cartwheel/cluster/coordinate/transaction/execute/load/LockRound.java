@@ -5,6 +5,7 @@ import io.cartwheel.cluster.coordinate.operation.Deadline;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.transaction.execute.context.Abort;
+import io.cartwheel.cluster.coordinate.transaction.execute.context.OwnerPace;
 import io.cartwheel.cluster.coordinate.transaction.execute.context.Turns;
 import io.cartwheel.cluster.coordinate.transaction.execute.workspace.Workspace;
 import io.cartwheel.cluster.coordinate.transaction.execute.workspace.WorkspaceKey;
@@ -97,6 +98,11 @@ final class LockRound extends Operation {
     graceNanos = items.size() > Turns.KEYS ? items.size() * FALLBACK_NANOS_PER_KEY : 0;
     for (Item item : items) {
       peers.computeIfAbsent(item.node, Peer::new).waiting.add(item);
+    }
+    if (isFetching) {
+      boolean spansOwnerSets = peers.size() > items.get(0).key.replicas().owners().copies();
+      OwnerPace pace = scope.sources().executor().pace();
+      stragglers = new Stragglers(shard, pace, peers.keySet(), scope.isShared() && spansOwnerSets);
     }
     setTimer(checkIntervalNanos());
     advance();
