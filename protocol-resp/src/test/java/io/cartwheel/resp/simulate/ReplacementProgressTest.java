@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.VirtualNetwork;
+import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.StreamMessages.FetchPage;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -99,6 +100,10 @@ class ReplacementProgressTest extends GatewayFixture {
   /** A small partition moves between two heartbeats, and only its first owner has these keys. */
   @Test
   void keysWithOneCopy_areCountedThroughoutAJoin() {
+    assertCountedThroughoutAJoin(startWithKeysOfOneCopy());
+  }
+
+  private InlineClient startWithKeysOfOneCopy() {
     prepare(4);
     simulation.nodes.forEach(node -> node.founders = 3);
     simulation.nodes.subList(0, 3).forEach(SimulatedNode::start);
@@ -110,7 +115,10 @@ class ReplacementProgressTest extends GatewayFixture {
     gateway = startGateway();
     InlineClient client = at(gateway);
     IntStream.range(0, KEYS).forEach(i -> client.expect("SET one:" + i + " v", "+OK"));
+    return client;
+  }
 
+  private void assertCountedThroughoutAJoin(InlineClient client) {
     at(member(0)).expect("RING JOIN n3", "+OK").expect("RING COMMIT", "+OK");
 
     for (int passed = 0; passed < 3_000; passed += 10) {
@@ -118,6 +126,18 @@ class ReplacementProgressTest extends GatewayFixture {
       pass(10);
     }
     assertTrue(haveTransfersEnded(), transfers());
+  }
+
+  /** The giver refuses a count by the old table, and the other owners lack these keys. */
+  @Test
+  void keysWithOneCopy_areCountedByAGatewayThatHearsOfMovesLate() {
+    InlineClient client = startWithKeysOfOneCopy();
+    simulation.network.setWeather((from, to, message, nanos) -> {
+      boolean isNews = to.equals(gateway.address) && message instanceof Control;
+      return new VirtualNetwork.Passage(List.of(isNews ? 50_000_000L : nanos), false);
+    });
+
+    assertCountedThroughoutAJoin(client);
   }
 
   /** Each survivor has some partitions and lacks others. */

@@ -91,13 +91,17 @@ public final class CountOperation extends Operation implements Calls.TimedAnswer
 
   /**
    * A keyspace with fewer copies is only at the first owners. A small partition moves between two
-   * heartbeats, so a new first owner gets a moment to report that it has the keys.
+   * heartbeats, so a new first owner gets a moment to report that it has the keys. One that has
+   * given a partition away refuses to count any, and is asked again once this node may know of the
+   * move.
    */
   private boolean awaitsFirstOwner(Owners owners) {
     NodeName first = owners.committed().get(0);
-    return !shard.health().hasFetched(first, owners.partition())
+    boolean isUnreported =
+        !shard.health().hasFetched(first, owners.partition())
+            && shard.ring().completeness().lag().awaitsReports(owners.partition());
+    return (isUnreported || counting.contains(first))
         && shard.health().isReachable(first)
-        && shard.ring().completeness().lag().awaitsReports(owners.partition())
         && shard.ring().keyspaces().all().stream().anyMatch(one -> one.n() < owners.copies())
         && deadline.leftNanos() > 2 * shard.settings().replicaTimeoutNanos();
   }
