@@ -30,6 +30,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 @Timeout(180)
 class InstalledSettingsTest {
+  /** What a tool asks a node by itself, before it sends the typed command. */
+  private static final String PRELIMINARY_READS = "RING NODES|RING PLAN|INFO server ring";
+
   private static final int GATEWAY = 3;
   private static final String SELF = "name=a reachable=yes self=yes owned=16\n";
   private static final String UP = "name=b reachable=yes self=no owned=16\n";
@@ -195,7 +198,7 @@ class InstalledSettingsTest {
             command ->
                 command.startsWith("AUTH ")
                     ? "+OK"
-                    : command.equals("RING NODES")
+                    : command.matches(PRELIMINARY_READS)
                         ? "$" + ring.length() + "\r\n" + ring
                         : answers.apply(command));
     running.add(fake);
@@ -204,7 +207,9 @@ class InstalledSettingsTest {
 
   /** The commands without logins and probes. */
   private static List<String> typedAt(FakeTlsNode node) {
-    return node.commands().stream().filter(one -> !one.matches("AUTH .*|RING NODES")).toList();
+    return node.commands().stream()
+        .filter(one -> !one.matches("AUTH .*|" + PRELIMINARY_READS))
+        .toList();
   }
 
   private Map<String, String> texts(int node) {

@@ -2,6 +2,7 @@ package io.cartwheel.resp.simulate;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.cartwheel.cluster.membership.stored.Build;
 import io.cartwheel.cluster.node.NodeProbe;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.storage.Table;
@@ -24,6 +25,9 @@ final class SimulatedGateways {
   private final Simulation simulation;
   private final Path directory;
 
+  /** Of the gateways that are added from now on. */
+  Build build = Build.GATEWAY;
+
   SimulatedGateways(Simulation simulation, Path directory) {
     this.simulation = simulation;
     this.directory = directory;
@@ -35,6 +39,7 @@ final class SimulatedGateways {
         new SimulatedNode(
             all.size(), true, simulation.setup, simulation.time, simulation.network, directory);
     gateway.partitions = simulation.nodes.get(0).partitions;
+    gateway.build = build;
     all.add(gateway);
     return gateway;
   }
