@@ -273,7 +273,8 @@ class RefusedKeysTest extends BackupFixture {
     RestoreOptions options = restoreOptions(mode, bytes(""), only(), Set.of(), false);
     try (Repository repository = open(Store.Use.READ)) {
       return new RestoreJob(repository, node.url(), options, listener)
-          .dryRun(repository.find(null));
+          .dryRun(repository.find(null))
+          .unfit();
     }
   }
 }

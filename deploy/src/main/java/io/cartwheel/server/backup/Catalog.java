@@ -36,6 +36,9 @@ public final class Catalog {
 
   private final SortedMap<String, Instant> times = new TreeMap<>();
 
+  private final Map<String, KeyDrop> drops = new TreeMap<>();
+  private final Map<String, Long> keys = new TreeMap<>();
+
   private Catalog(Repository repository) {
     this.repository = repository;
   }
@@ -48,6 +51,10 @@ public final class Catalog {
         Cluster cluster = new Cluster(manifest.facts().clusterName(), manifest.clusterId());
         catalog.clusters.computeIfAbsent(cluster, first -> new TreeSet<>()).add(id);
         catalog.times.put(id, manifest.facts().time());
+        catalog.keys.put(id, manifest.facts().allKeys());
+        if (manifest.drop() != null) {
+          catalog.drops.put(id, manifest.drop());
+        }
       } catch (IOException e) {
         listener.note("warning: " + Damage.describe(e));
         catalog.unassigned.add(id);
@@ -84,6 +91,22 @@ public final class Catalog {
   List<List<String>> histories(@Nullable String cluster) throws IOException {
     Collection<Cluster> chosen = cluster == null ? clusters.keySet() : List.of(named(cluster));
     return chosen.stream().map(one -> List.copyOf(backupsOf(one))).toList();
+  }
+
+  /** Null if the backup is good. */
+  @Nullable KeyDrop dropOf(String id) {
+    return drops.get(id);
+  }
+
+  /** Refuses a backup that the user has not named, if it may be one of a mistake. */
+  public void requireGood(String id) throws IOException {
+    KeyDrop drop = dropOf(id);
+    if (drop != null) {
+      throw new IOException(
+          "nothing was restored, because "
+              + drop.describe(id, keys.getOrDefault(id, 0L))
+              + "; name the backup that you want, or pass --accept-drop to take the smaller one");
+    }
   }
 
   /**

@@ -57,7 +57,7 @@ final class KeyLoader {
     this.ownsKey = start.ownsKey();
     this.siblings =
         new SiblingChoice(
-            KeyspaceLine.keyspacesOf(selection.definitions().keyspaces()),
+            selection.originalKeyspaces(),
             KeyspaceLine.keyspacesOf(target),
             TargetLimits.of(target),
             clock.askedMillis());

@@ -43,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  * @param file a local copy
  * @param clusterId empty in a backup of release 1.0.0
  * @param largest the greatest of each size among its keys; null in a backup of 1.6.0 or earlier
+ * @param drop null if the backup is good
  * @param definitions the chunk with the {@link Definitions}
  * @param bytes of all its chunks
  */
@@ -52,6 +53,7 @@ public record Manifest(
     String clusterId,
     Facts facts,
     @Nullable KeySizes largest,
+    @Nullable KeyDrop drop,
     Chunk definitions,
     long segments,
     long bytes) {
@@ -168,7 +170,8 @@ public record Manifest(
       return chunk.sha256() + " " + chunk.bytes();
     }
 
-    void finish(String clusterId, Facts facts, KeySizes largest, Chunk definitions)
+    void finish(
+        String clusterId, Facts facts, KeySizes largest, @Nullable KeyDrop drop, Chunk definitions)
         throws IOException {
       line("definitions " + text(definitions));
       line("cluster-id " + clusterId);
@@ -179,6 +182,9 @@ public record Manifest(
       line("pause-ms " + facts.pauseMillis);
       line("added-bytes " + facts.addedBytes);
       line("largest " + largest.text());
+      if (drop != null) {
+        line("last-good " + drop.text());
+      }
       for (Map.Entry<Integer, Long> database : facts.keys.entrySet()) {
         line("keys " + database.getKey() + " " + database.getValue());
       }
@@ -267,8 +273,17 @@ public record Manifest(
     Chunk definitions = chunk(format, fields.getOrDefault("definitions", ""));
     String clusterId = fields.getOrDefault("cluster-id", "");
     KeySizes largest = KeySizes.parse(fields.getOrDefault("largest", ""));
+    KeyDrop drop = KeyDrop.parse(fields.getOrDefault("last-good", ""));
     return new Manifest(
-        id, file, clusterId, facts, largest, definitions, segments, bytes + definitions.bytes());
+        id,
+        file,
+        clusterId,
+        facts,
+        largest,
+        drop,
+        definitions,
+        segments,
+        bytes + definitions.bytes());
   }
 
   /** Null if the line is of another kind. */
@@ -294,6 +309,12 @@ public record Manifest(
       throw new IllegalArgumentException("a chunk without a checksum and a size");
     }
     return new Chunk(format, fields.group(1), Integer.parseInt(fields.group(2)));
+  }
+
+  /** The mark for the cluster's next backup, which has so many keys; null if that is good. */
+  @Nullable KeyDrop dropTo(long keys) {
+    KeyDrop mark = drop != null ? drop : new KeyDrop(id, facts.allKeys());
+    return mark.appliesTo(keys) ? mark : null;
   }
 
   int format() {

@@ -27,7 +27,7 @@ final class Overwriter {
    * @return the same for the next group
    */
   boolean write(RecordGroup group, boolean hasBegun) throws IOException {
-    if (!hasBegun && !showsAnything(group)) {
+    if (!hasBegun && !siblings.showsAnything(group, nowMillis.getAsLong())) {
       if (group.last().isLast()) {
         connections.countExpired();
       }
@@ -47,17 +47,5 @@ final class Overwriter {
       }
     }
     return !group.last().isLast();
-  }
-
-  private boolean showsAnything(RecordGroup group) {
-    long now = nowMillis.getAsLong();
-    KeyPart last = group.last();
-    if (group.hasSiblings() && siblings.showsSiblings(group)) {
-      return !group.hasExpired(now);
-    }
-    return RecordGroup.isLive(last.expiryMillis(), now)
-        && (last.isValue()
-            || last.elements().stream()
-                .anyMatch(one -> RecordGroup.isLive(one.expiryMillis(), now)));
   }
 }

@@ -164,8 +164,8 @@ final class PageWindows implements OwnerPages.Outcomes, Closeable {
               0,
               (index, records) -> {
                 while (records.remaining() > 0) {
-                  StoredPart stored = StoredPart.read(records);
-                  if (selection.options().selects(stored.database(), stored.key())
+                  StoredPart stored = selection.options().toWrite(StoredPart.read(records));
+                  if (stored != null
                       && fitsPage(stored, KeyPart.decode(stored.part()), window.write())) {
                     stored.write(page);
                   }

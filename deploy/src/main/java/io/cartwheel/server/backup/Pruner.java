@@ -28,11 +28,18 @@ public final class Pruner {
   public static Outcome prune(Repository repository, Retention retention, Listener listener)
       throws IOException {
     List<String> deleted = new ArrayList<>();
-    for (List<String> history : Catalog.read(repository, listener).histories(retention.cluster)) {
+    Catalog catalog = Catalog.read(repository, listener);
+    for (List<String> history : catalog.histories(retention.cluster)) {
       history.stream()
           .limit(Math.max(0, history.size() - retention.count))
           .filter(id -> Repository.timeOf(id).isBefore(retention.since))
           .forEach(deleted::add);
+      KeyDrop drop = catalog.dropOf(history.getLast());
+      if (drop != null && deleted.remove(drop.goodId())) {
+        listener.note(
+            "warning: backup %s stays, because the latest has under half its keys; backup create --accept-drop ends that"
+                .formatted(drop.goodId()));
+      }
     }
     List<String> kept = new ArrayList<>(repository.ids());
     kept.removeAll(deleted);

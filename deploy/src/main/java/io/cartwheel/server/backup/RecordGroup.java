@@ -20,12 +20,12 @@ record RecordGroup(List<StoredPart> records, List<KeyPart> parts) {
     void visit(int index, RecordGroup group) throws IOException;
   }
 
-  /** Visits the groups of a segment that the options select. */
+  /** Visits the groups of a segment that the options select, as the target gets them. */
   static void forEach(ByteReader segment, RestoreOptions options, Visitor visitor)
       throws IOException {
     for (int index = 0; segment.remaining() > 0; index++) {
-      StoredPart first = StoredPart.read(segment);
-      if (options.selects(first.database(), first.key())) {
+      StoredPart first = options.toWrite(StoredPart.read(segment));
+      if (first != null) {
         RecordGroup group = beginningWith(first, segment);
         visitor.visit(index, group);
         index += group.records.size() - 1;
@@ -38,7 +38,7 @@ record RecordGroup(List<StoredPart> records, List<KeyPart> parts) {
     List<KeyPart> parts = new ArrayList<>(1);
     for (StoredPart next = first; true; next = StoredPart.read(segment)) {
       KeyPart part = KeyPart.decode(next.part());
-      records.add(next);
+      records.add(new StoredPart(first.database(), first.key(), next.part()));
       parts.add(part);
       if (!part.isValue() || part.isLast()) {
         return new RecordGroup(records, parts);

@@ -55,7 +55,7 @@ public final class RestoreJob {
       PositionStore positions = new PositionStore(target, part, id);
       RestorePlan.Start plan = new RestorePlan(selection, positions, listener).make();
       start = plan.position();
-      unfit = plan.unfit();
+      unfit = plan.verdict().unfit();
       if (part.isFirst() || start.run().session() != null) {
         positions.takeOver(start);
       }
@@ -86,16 +86,16 @@ public final class RestoreJob {
   }
 
   /**
-   * Makes the checks of {@link #run} and lists its changes of definitions, but writes nothing.
-   * Returns how many keys the restore would leave out, because they do not fit the target.
+   * Makes the checks of {@link #run}, lists its changes of definitions, and counts its changes of
+   * keys. It writes nothing.
    */
-  public int dryRun(String backup) throws IOException {
+  public Forecast dryRun(String backup) throws IOException {
     BackupSelection selection = BackupSelection.verified(repository, backup, options, listener);
     try (RedisConnection target = RedisConnection.open(url)) {
-      return new RestorePlan(selection, new PositionStore(target, part, id), listener)
-          .make()
-          .unfit()
-          .count();
+      RestorePlan.Start plan =
+          new RestorePlan(selection, new PositionStore(target, part, id), listener).make();
+      return new DryRun(selection, plan.verdict(), target)
+          .count(plan.position().run().mode(), listener);
     }
   }
 

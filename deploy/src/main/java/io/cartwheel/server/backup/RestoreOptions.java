@@ -1,8 +1,11 @@
 package io.cartwheel.server.backup;
 
+import io.cartwheel.cluster.ring.Key;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a restore is to do.
@@ -14,6 +17,7 @@ import java.util.SortedSet;
  * @param part of the ring, if several processes share the restore
  * @param skipsUnfit whether it deletes or overwrites keys although some of the backup do not fit
  * @param isOneKey whether the prefix is the whole name of the only key to restore
+ * @param intoDatabase which gets the keys of the only selected database; null for their own
  */
 public record RestoreOptions(
     Mode mode,
@@ -23,7 +27,32 @@ public record RestoreOptions(
     boolean resumes,
     RingPart part,
     boolean skipsUnfit,
-    boolean isOneKey) {
+    boolean isOneKey,
+    @Nullable Integer intoDatabase) {
+  /** Selects a whole backup. */
+  static final RestoreOptions EVERYTHING =
+      new RestoreOptions(
+          Mode.EMPTY, new byte[0], new TreeSet<>(), Set.of(), false, RingPart.WHOLE, false, false);
+
+  public RestoreOptions {
+    if (intoDatabase != null && databases.size() != 1) {
+      throw new IllegalArgumentException("only one database can be restored into another");
+    }
+  }
+
+  /** Restores each key into its own database. */
+  public RestoreOptions(
+      Mode mode,
+      byte[] prefix,
+      SortedSet<Integer> databases,
+      Set<Kind> skipped,
+      boolean resumes,
+      RingPart part,
+      boolean skipsUnfit,
+      boolean isOneKey) {
+    this(mode, prefix, databases, skipped, resumes, part, skipsUnfit, isOneKey, null);
+  }
+
   /** What becomes of the keys that the target has, as far as they are selected. */
   public enum Mode {
     /** There must be none. */
@@ -50,7 +79,7 @@ public record RestoreOptions(
 
   public RestoreOptions forPart(RingPart other) {
     return new RestoreOptions(
-        mode, prefix, databases, skipped, resumes, other, skipsUnfit, isOneKey);
+        mode, prefix, databases, skipped, resumes, other, skipsUnfit, isOneKey, intoDatabase);
   }
 
   /**
@@ -75,5 +104,30 @@ public record RestoreOptions(
         && (isOneKey ? key.length == prefix.length : key.length >= prefix.length)
         && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length)
         && part.includes(key);
+  }
+
+  /** The target's database for a selected one of the backup. */
+  int targetOf(int database) {
+    return intoDatabase == null ? database : intoDatabase;
+  }
+
+  /** Whether a database of the target gets keys. */
+  boolean writesTo(int database) {
+    return intoDatabase == null ? selects(database) : database == intoDatabase;
+  }
+
+  /** The backup's name for a key that is written to the target. */
+  Key originOf(Key written) {
+    return intoDatabase == null ? written : new Key(databases.first(), written.bytes());
+  }
+
+  /** A record of the backup as the target gets it; null if it is not selected. */
+  @Nullable StoredPart toWrite(StoredPart stored) {
+    if (!selects(stored.database(), stored.key())) {
+      return null;
+    }
+    return intoDatabase == null
+        ? stored
+        : new StoredPart(intoDatabase, stored.key(), stored.part());
   }
 }

@@ -33,7 +33,7 @@ final class RestorePlan {
   }
 
   /** Where the restore starts, and which keys it leaves out. */
-  record Start(RestorePosition position, UnfitKeys unfit) {}
+  record Start(RestorePosition position, TargetCheck.Verdict verdict) {}
 
   /** Tells the listener what is going to change. */
   Start make() throws IOException {
@@ -50,8 +50,9 @@ final class RestorePlan {
     requireWritable(run);
     // The interrupted run has passed this check, and may have deleted keys since.
     boolean skipsUnfit = options.skipsUnfit() || isResumed;
-    UnfitKeys unfit = new TargetCheck(selection, target, listener).run(start, skipsUnfit);
-    if (run.mode() == Mode.OVERWRITE) {
+    TargetCheck.Verdict verdict =
+        new TargetCheck(selection, target, listener).run(start, skipsUnfit);
+    if (run.mode() == Mode.OVERWRITE && options.intoDatabase() == null) {
       listener.note(
           "warning: counters and fencing tokens go back to their values in the backup, so their numbers can be handed out twice");
     }
@@ -67,7 +68,7 @@ final class RestorePlan {
         lines.forEach(line -> listener.note("  " + line));
       }
     }
-    return new Start(start, unfit);
+    return new Start(start, verdict);
   }
 
   private void requireWritable(Run run) throws IOException {
@@ -116,10 +117,11 @@ final class RestorePlan {
           "the backup is of cluster version " + version + "; upgrade the target first");
     }
     for (int database : manifest.facts().keys().keySet()) {
-      if (options.selects(database) && target.ask("SELECT", database) instanceof Reply.Error e) {
+      int written = options.targetOf(database);
+      if (options.selects(database) && target.ask("SELECT", written) instanceof Reply.Error e) {
         throw new IOException(
-            "the backup has keys in database %s, but the target answers: %s; see --db"
-                .formatted(database, e.text()));
+            "the backup has keys %s database %s, but the target answers: %s; see --db and --into-db"
+                .formatted(written == database ? "in" : "for", written, e.text()));
       }
     }
     target.call("SELECT", 0);

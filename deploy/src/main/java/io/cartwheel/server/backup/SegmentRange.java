@@ -3,6 +3,7 @@ package io.cartwheel.server.backup;
 import io.cartwheel.cluster.ring.Position;
 import io.cartwheel.cluster.version.ByteReader;
 import java.io.IOException;
+import java.util.List;
 
 /**
  * Consecutive segments of a backup, by their indexes.
@@ -14,20 +15,42 @@ record SegmentRange(long first, long end) {
     return new SegmentRange(0, manifest.segments());
   }
 
-  /** The segments that can have keys of a part. The first may begin in the part before it. */
-  static SegmentRange of(RingPart part, Manifest manifest, ChunkStore chunks) throws IOException {
-    long before = countBefore(part.firstSlot(), manifest, chunks);
-    return new SegmentRange(Math.max(0, before - 1), countBefore(part.endSlot(), manifest, chunks));
+  /** The segments that can have selected keys. The first may begin with other keys. */
+  static SegmentRange of(RestoreOptions options, Manifest manifest, ChunkStore chunks)
+      throws IOException {
+    if (!options.isOneKey()) {
+      RingPart part = options.part();
+      long last = Position.firstOf(part.endSlot(), Position.SLOTS) - 1;
+      return between(Position.firstOf(part.firstSlot(), Position.SLOTS), last, manifest, chunks);
+    }
+    // The name has another position in each database, all in one hash slot.
+    List<Long> positions =
+        manifest.facts().keys().keySet().stream()
+            .filter(options::selects)
+            .map(database -> Position.of(database, options.prefix()))
+            .sorted(Long::compareUnsigned)
+            .toList();
+    return positions.isEmpty()
+        ? new SegmentRange(0, 0)
+        : between(positions.getFirst(), positions.getLast(), manifest, chunks);
   }
 
-  /** How many segments begin before a slot; a binary search. */
-  private static long countBefore(int slot, Manifest manifest, ChunkStore chunks)
+  /** Both positions are unsigned and inclusive, so -1 is the end of the ring. */
+  private static SegmentRange between(long first, long last, Manifest manifest, ChunkStore chunks)
       throws IOException {
-    long low = slot == Position.SLOTS ? manifest.segments() : 0;
-    long high = slot == 0 ? 0 : manifest.segments();
+    return new SegmentRange(
+        Math.max(0, countBefore(first, manifest, chunks) - 1),
+        last == -1 ? manifest.segments() : countBefore(last + 1, manifest, chunks));
+  }
+
+  /** How many segments begin before a position; a binary search. */
+  private static long countBefore(long position, Manifest manifest, ChunkStore chunks)
+      throws IOException {
+    long low = 0;
+    long high = position == 0 ? 0 : manifest.segments();
     while (low < high) {
       long middle = (low + high) >>> 1;
-      if (firstSlotOf(middle, manifest, chunks) < slot) {
+      if (Long.compareUnsigned(startOf(middle, manifest, chunks), position) < 0) {
         low = middle + 1;
       } else {
         high = middle;
@@ -37,16 +60,15 @@ record SegmentRange(long first, long end) {
   }
 
   /** A manifest of format 1 has no positions, so the segment itself is read. */
-  private static int firstSlotOf(long index, Manifest manifest, ChunkStore chunks)
-      throws IOException {
+  private static long startOf(long index, Manifest manifest, ChunkStore chunks) throws IOException {
     try (Manifest.Segments segments = manifest.openSegments()) {
       for (long skipped = 0; segments.hasNext() && skipped < index; skipped++) {
         segments.next();
       }
       Segment segment = segments.peek();
       return manifest.format() == 1
-          ? Position.slotOf(StoredPart.read(new ByteReader(chunks.get(segment.chunks()))).key())
-          : Position.slot(segment.start().position());
+          ? StoredPart.read(new ByteReader(chunks.get(segment.chunks()))).toKey().position()
+          : segment.start().position();
     }
   }
 

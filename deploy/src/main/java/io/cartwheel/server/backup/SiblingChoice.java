@@ -9,16 +9,18 @@ import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.backup.KeyPart;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * Decides which of a key's siblings a restore writes. It keeps all that the target can take, but
  * never brings a hidden one to light. Pure.
  *
- * @param source the keyspaces of the backup
+ * @param source the keyspace that a written key has in the backup
  * @param target the keyspaces that apply while the keys are written
  * @param nowMillis the target's time
  */
-record SiblingChoice(Keyspaces source, Keyspaces target, TargetLimits limits, long nowMillis) {
+record SiblingChoice(
+    Function<Key, Keyspace> source, Keyspaces target, TargetLimits limits, long nowMillis) {
   /** Returns the same group if it is to be written as it is. */
   RecordGroup of(RecordGroup group) {
     if (!group.hasSiblings()) {
@@ -26,7 +28,7 @@ record SiblingChoice(Keyspaces source, Keyspaces target, TargetLimits limits, lo
     }
     Key key = group.first().toKey();
     Keyspace keyspace = target.of(key);
-    boolean wereShown = source.of(key).conflicts() == Conflicts.SIBLINGS;
+    boolean wereShown = source.apply(key).conflicts() == Conflicts.SIBLINGS;
     if (keyspace.conflicts() == Conflicts.SIBLINGS) {
       if (!wereShown) {
         // The key's clients have never seen siblings, and may not be able to read them.
@@ -46,7 +48,19 @@ record SiblingChoice(Keyspaces source, Keyspaces target, TargetLimits limits, lo
     return chosen.hasExpired(nowMillis) && !fits(chosen);
   }
 
-  boolean showsSiblings(RecordGroup group) {
+  /** Whether clients would see any of a group at this time. */
+  boolean showsAnything(RecordGroup group, long millis) {
+    KeyPart last = group.last();
+    if (group.hasSiblings() && showsSiblings(group)) {
+      return !group.hasExpired(millis);
+    }
+    return RecordGroup.isLive(last.expiryMillis(), millis)
+        && (last.isValue()
+            || last.elements().stream()
+                .anyMatch(one -> RecordGroup.isLive(one.expiryMillis(), millis)));
+  }
+
+  private boolean showsSiblings(RecordGroup group) {
     return target.of(group.first().toKey()).conflicts() == Conflicts.SIBLINGS;
   }
 

@@ -29,13 +29,15 @@ final class TargetCheck {
     this.listener = listener;
   }
 
+  /** The keys to leave out, and how the others will be written. */
+  record Verdict(UnfitKeys unfit, SiblingChoice siblings) {}
+
   /**
-   * Returns the keys to leave out. It fails instead if the restore would destroy data that it
-   * cannot replace, or would stop at a definition.
+   * Fails if the restore would destroy data that it cannot replace, or would stop at a definition.
    *
    * @param skipsUnfit whether it may destroy such data
    */
-  UnfitKeys run(RestorePosition start, boolean skipsUnfit) throws IOException {
+  Verdict run(RestorePosition start, boolean skipsUnfit) throws IOException {
     Run run = start.run();
     boolean defines =
         start.chunk() == RestorePosition.PREPARING && !run.isStarted() && options.selectsAll();
@@ -60,15 +62,16 @@ final class TargetCheck {
       requireFitForLinearizable(members);
     }
     long nowMillis = ServerClock.of(target).askedMillis();
-    UnfitKeys unfit =
-        UnfitKeys.find(selection, new SiblingChoice(source, planned, limits, nowMillis), listener);
+    SiblingChoice siblings =
+        new SiblingChoice(selection.originalKeyspaces(), planned, limits, nowMillis);
+    UnfitKeys unfit = UnfitKeys.find(selection, siblings, listener);
     if (unfit.count() > 0 && run.mode().destroysKeys() && !skipsUnfit) {
       throw new IOException(
           "nothing was restored, because %s the target; --skip-unfit restores the others"
               .formatted(
                   unfit.count() == 1 ? "1 key does not fit" : unfit.count() + " keys do not fit"));
     }
-    return unfit;
+    return new Verdict(unfit, siblings);
   }
 
   private static Keyspaces overlaid(Keyspaces lower, Keyspaces upper) {

@@ -44,6 +44,15 @@ final class TargetKeys {
     return !scan((database, keys) -> keys.isEmpty());
   }
 
+  long count() throws IOException {
+    long[] count = {0};
+    scan((database, keys) -> {
+      count[0] += keys.size();
+      return true;
+    });
+    return count[0];
+  }
+
   /** Why one of them cannot be deleted; null if all can. */
   @Nullable String refusalToDelete(ReadOnlyKeys readOnly) throws IOException {
     List<String> refusals = new ArrayList<>();
@@ -157,7 +166,7 @@ final class TargetKeys {
   private List<Integer> databases() throws IOException {
     Reply setting = Replies.items(Retries.call(target, "CONFIG", "GET", "databases"), 2).get(1);
     return IntStream.range(0, (int) Replies.number(setting))
-        .filter(options::selects)
+        .filter(options::writesTo)
         .boxed()
         .toList();
   }

@@ -27,16 +27,16 @@ public final class Verifier {
    * @throws IOException if that cannot be told, see {@link Damage}
    */
   public boolean verify(String id, Consumer<String> problems) throws IOException {
-    return verify(id, RingPart.WHOLE, problems);
+    return verify(id, RestoreOptions.EVERYTHING, problems);
   }
 
-  /** The same for the definitions and the segments of one part. */
-  boolean verify(String id, RingPart part, Consumer<String> problems) throws IOException {
+  /** The same for the definitions and the segments that a restore reads. */
+  boolean verify(String id, RestoreOptions options, Consumer<String> problems) throws IOException {
     Manifest manifest;
     SegmentRange range;
     try {
       manifest = repository.manifest(id);
-      range = SegmentRange.of(part, manifest, repository.chunks());
+      range = SegmentRange.of(options, manifest, repository.chunks());
     } catch (IOException e) {
       problems.accept(Damage.describe(e));
       return false;
@@ -59,7 +59,7 @@ public final class Verifier {
           return;
         }
         double fraction = isDefinitions ? 1 : range.fractionAfter(index);
-        long keys = manifest.facts().allKeys() / part.count();
+        long keys = options.isOneKey() ? 1 : manifest.facts().allKeys() / options.part().count();
         listener.onProgress(stage, fraction, (long) (fraction * keys));
         if (intact.sizeOf(chunk.name()) != chunk.bytes()) {
           checks.submit(chunk.bytes(), () -> check(chunk));

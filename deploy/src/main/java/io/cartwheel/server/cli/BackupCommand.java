@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -78,6 +79,12 @@ final class BackupCommand implements Callable<Integer> {
       converter = MigrationOptions.Natural.class,
       description = "For how long create tries again while it cannot begin. Default: 20.")
   private int waitSeconds = 20;
+
+  @Option(
+      names = "--accept-drop",
+      description =
+          "Count this backup as good, even with under half the keys of the last good one.")
+  private boolean acceptsDrop;
 
   @Option(
       names = "--keep",
@@ -151,7 +158,9 @@ final class BackupCommand implements Callable<Integer> {
 
   private int create() throws IOException {
     String checked =
-        checkedPlace(Stream.concat(NodeOptions.NAMES.stream(), Stream.of("--wait")).toList());
+        checkedPlace(
+            Stream.concat(NodeOptions.NAMES.stream(), Stream.of("--wait", "--accept-drop"))
+                .toList());
     node.requireAnswer();
     return new StopSignal(output::note, STOP_SECONDS).run(() -> createIn(checked), () -> true);
   }
@@ -160,10 +169,17 @@ final class BackupCommand implements Callable<Integer> {
     try (Repository repository = store.open(checked, Store.Use.ADD, output)) {
       Manifest made =
           new BackupJob(repository, node.url(node.address()), output)
+              .acceptingDrop(acceptsDrop)
               .run(Duration.ofSeconds(waitSeconds));
       Manifest.Facts facts = made.facts();
       if (!facts.absentNodes().isEmpty()) {
         output.note("made without these nodes, which are down: " + facts.absentNodes());
+      }
+      if (made.drop() != null) {
+        output.note(
+            "warning: "
+                + made.drop().describe(made.id(), facts.allKeys())
+                + ", which prune will keep; if the keys were meant to go, run backup create --accept-drop");
       }
       output.result(
           objectOf(made),
@@ -178,18 +194,26 @@ final class BackupCommand implements Callable<Integer> {
 
   private static Map<String, Object> objectOf(Manifest manifest) {
     Manifest.Facts facts = manifest.facts();
-    return Map.of(
-        "id", manifest.id(),
-        "state", "finished",
-        "time", facts.time().toString(),
-        "cluster", facts.clusterName(),
-        "cluster-id", manifest.clusterId(),
-        "keys", facts.allKeys(),
-        "bytes", manifest.bytes(),
-        "new-bytes", facts.addedBytes(),
-        "pause-ms", facts.pauseMillis(),
-        "absent-nodes",
-            Stream.of(facts.absentNodes().split(",", -1)).filter(name -> !name.isEmpty()).toList());
+    Map<String, Object> object =
+        new HashMap<>(
+            Map.of(
+                "id", manifest.id(),
+                "state", "finished",
+                "time", facts.time().toString(),
+                "cluster", facts.clusterName(),
+                "cluster-id", manifest.clusterId(),
+                "keys", facts.allKeys(),
+                "bytes", manifest.bytes(),
+                "new-bytes", facts.addedBytes(),
+                "pause-ms", facts.pauseMillis(),
+                "absent-nodes",
+                    Stream.of(facts.absentNodes().split(",", -1))
+                        .filter(name -> !name.isEmpty())
+                        .toList()));
+    if (manifest.drop() != null) {
+      object.put("last-good", manifest.drop().goodId());
+    }
+    return object;
   }
 
   /** One backup of the list, for people and for {@code --json}. */
@@ -223,7 +247,7 @@ final class BackupCommand implements Callable<Integer> {
       List<String> row =
           List.of(
               one,
-              "finished",
+              manifest.drop() == null ? "finished" : "shrunk",
               facts.clusterName(),
               format("%,d", facts.allKeys()),
               size(manifest.bytes()),

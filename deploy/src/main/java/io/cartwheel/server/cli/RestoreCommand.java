@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cartwheel.server.backup.Catalog;
 import io.cartwheel.server.backup.Counts;
+import io.cartwheel.server.backup.Forecast;
 import io.cartwheel.server.backup.Repository;
 import io.cartwheel.server.backup.RestoreJob;
 import io.cartwheel.server.backup.RestoreOptions;
@@ -92,6 +93,20 @@ final class RestoreCommand implements Callable<Integer> {
       description = "Only the keys of this database, and nothing but keys; can be repeated.")
   private List<Integer> databases = new ArrayList<>();
 
+  @Option(
+      names = "--into-db",
+      paramLabel = "N",
+      converter = MigrationOptions.Natural.class,
+      description =
+          "Write the keys of one database (--db; default: 0) into this one, beside the live keys.")
+  private @Nullable Integer intoDatabase;
+
+  @Option(
+      names = "--accept-drop",
+      description =
+          "Take the latest backup even if it has under half the keys of the last good one.")
+  private boolean acceptsDrop;
+
   @Option(names = "--merge", description = "Keep what the target has, and add what it lacks.")
   private boolean merges;
 
@@ -131,7 +146,7 @@ final class RestoreCommand implements Callable<Integer> {
   @Option(
       names = "--dry-run",
       description =
-          "Write nothing; check that the backup is whole and fits the target, and list the changes of users, functions and keyspaces.")
+          "Write nothing; check that the backup is whole and fits the target, count the keys that would change, and list the changes of users, functions and keyspaces.")
   private boolean isDryRun;
 
   @Mixin private final BackupOutput output = new BackupOutput();
@@ -185,6 +200,9 @@ final class RestoreCommand implements Callable<Integer> {
       throw UserError.usage("restore: --key-name and --prefix exclude each other");
     } else if (keyNames.size() > 1) {
       throw UserError.usage("restore: --key-name selects one key; run a restore for each");
+    } else if (intoDatabase != null && Set.copyOf(databases).size() > 1) {
+      throw UserError.usage(
+          "restore: --into-db takes the keys of one --db; run a restore for each");
     }
     BackupChoice choice =
         before == null
@@ -197,12 +215,13 @@ final class RestoreCommand implements Callable<Integer> {
         new RestoreOptions(
             mode(),
             selection.getBytes(UTF_8),
-            new TreeSet<>(databases),
+            new TreeSet<>(intoDatabase != null && databases.isEmpty() ? List.of(0) : databases),
             Set.copyOf(skipped),
             resumes,
             part,
             skipsUnfit,
-            isOneKey);
+            isOneKey,
+            intoDatabase);
     if (prefix.endsWith("*")) {
       output.note("warning: --prefix is no pattern, so its * matches only a *");
     }
@@ -216,15 +235,16 @@ final class RestoreCommand implements Callable<Integer> {
             choice == null
                 ? catalog.latest(cluster, target, output)
                 : choice.among(catalog.candidates(cluster, target, output), output::say);
+        if (!acceptsDrop) {
+          catalog.requireGood(found);
+        }
       }
       RestoreJob job = new RestoreJob(repository, target, options, output);
       if (isDryRun) {
-        int unfit = job.dryRun(found);
-        output.result(
-            Map.of("backup", found, "dry-run", true, "unfit", unfit),
-            List.of("backup: " + found, "dry run: nothing was changed"));
-        if (unfit > 0) {
-          throw new IOException(format("keys that do not fit the target: %,d", unfit));
+        Forecast forecast = job.dryRun(found);
+        summarize(found, forecast);
+        if (forecast.unfit() > 0) {
+          throw new IOException(format("keys that do not fit the target: %,d", forecast.unfit()));
         }
         return 0;
       }
@@ -243,6 +263,31 @@ final class RestoreCommand implements Callable<Integer> {
     } catch (IOException e) {
       throw output.failure(e);
     }
+  }
+
+  private void summarize(String backup, Forecast forecast) {
+    List<String> lines = new ArrayList<>(List.of("backup: " + backup));
+    lines.add(format("keys to create: %,d", forecast.created()));
+    lines.add(format("keys to replace: %,d", forecast.replaced()));
+    lines.add(format("keys to delete: %,d", forecast.deleted()));
+    if (forecast.kept() > 0) {
+      lines.add(format("keys to keep, because the target has them: %,d", forecast.kept()));
+    }
+    if (forecast.expired() > 0) {
+      lines.add(format("keys to leave out, because they have expired: %,d", forecast.expired()));
+    }
+    lines.add("dry run: nothing was changed");
+    output.result(
+        Map.of(
+            "backup", backup,
+            "dry-run", true,
+            "created", forecast.created(),
+            "replaced", forecast.replaced(),
+            "deleted", forecast.deleted(),
+            "kept", forecast.kept(),
+            "expired", forecast.expired(),
+            "unfit", forecast.unfit()),
+        lines);
   }
 
   private void summarize(String backup, Counts counts) {

@@ -66,6 +66,7 @@ class SegmentEncoderTest {
             "1",
             new Manifest.Facts(Instant.EPOCH, "test", 2, "", 0, new TreeMap<>(), 0),
             KeySizes.NONE,
+            null,
             chunks.put(FORMAT, new byte[1]));
       }
       repository.commit(id, FORMAT);

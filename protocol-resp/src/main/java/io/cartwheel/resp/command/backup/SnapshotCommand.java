@@ -46,7 +46,8 @@ public final class SnapshotCommand {
         .group("ring")
         .arguments(
             "STATUS | UNCOVERED [node [node ...]] | DEFINITIONS | KEYSPACES | HOLD id milliseconds | SETTLE id"
-                + " | TAKE id | RELEASE id | READ id | KEEP id | CLOSE id | COMPLETED unix-time-milliseconds | HELP")
+                + " | TAKE id | RELEASE id | READ id | KEEP id | CLOSE id | COMPLETED unix-time-milliseconds"
+                + " | SHRUNK unix-time-milliseconds backup | HELP")
         .subcommands(
             List.of(
                 subcommand("status", 2)
@@ -80,6 +81,11 @@ public final class SnapshotCommand {
                     .arguments("unix-time-milliseconds")
                     .build(
                         "Records the time of a complete backup, for monitoring.",
+                        LatestBackup::record),
+                subcommand("shrunk", 4)
+                    .arguments("unix-time-milliseconds backup")
+                    .build(
+                        "Records that a backup has under half the keys of the last good one.",
                         LatestBackup::record),
                 CommandSpec.subcommand("snapshot", "help", 2)
                     .flags("loading", "stale")
@@ -126,7 +132,9 @@ public final class SnapshotCommand {
         "CLOSE <id>",
         "End the pause, and drop the snapshot.",
         "COMPLETED <unix-time-milliseconds>",
-        "Record the time of a complete backup, for monitoring.");
+        "Record the time of a complete backup, for monitoring.",
+        "SHRUNK <unix-time-milliseconds> <backup>",
+        "The same for a backup that has under half the keys of this last good one.");
   }
 
   /** Refuses while the node has no ring. */

@@ -232,6 +232,7 @@ public final class InfoSections {
     fields.put("login_required", services.acl().users().isOpen() ? 0 : 1);
     fields.put("unsaved_keyspace_events", services.config().hasUnsavedEvents() ? 1 : 0);
     fields.put("backup_age_seconds", Math.floorDiv(LatestBackup.ageMillis(services), 1000));
+    fields.put("backup_last_good", LatestBackup.lastGood(services));
     fields.put("overridden_settings", String.join(",", services.config().overridden()));
     fields.putAll(services.config().setupFields());
     Migrations.ImportHealth imported = services.process().migrations().importHealth();
