@@ -8,8 +8,6 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The clock faults that must not move a cluster's time, by seconds to years: one wall clock that is
@@ -28,17 +26,12 @@ public final class ClockFaults {
   private static final List<Long> SCALES_MILLIS =
       List.of(6_000L, 60_000L, 3_600_000L, 86_400_000L, 365 * 86_400_000L);
 
-  /**
-   * @param node returns null while no process runs
-   */
-  public record Host(MachineClock clock, Supplier<@Nullable Node> node) {}
-
   private final SimulatedTime time;
   private final SplittableRandom random;
-  private final List<Host> hosts;
+  private final List<? extends SimulatedMachine<?>> hosts;
   private final Consumer<String> log;
   private final IntConsumer onLeap;
-  private final Host victim;
+  private final SimulatedMachine<?> victim;
   private long unsetMillis;
   private long nextMillis;
   private boolean haveAllStepped;
@@ -49,7 +42,10 @@ public final class ClockFaults {
    *     pass, as in a pause
    */
   public ClockFaults(
-      SimulatedTime time, List<Host> hosts, Consumer<String> log, IntConsumer onLeap) {
+      SimulatedTime time,
+      List<? extends SimulatedMachine<?>> hosts,
+      Consumer<String> log,
+      IntConsumer onLeap) {
     this.time = time;
     this.random = time.newRandom();
     this.hosts = hosts;
@@ -89,8 +85,8 @@ public final class ClockFaults {
     }
     time.afterMillis(LOOK_MILLIS, () -> look(withLeaps));
     boolean haveAllAgreed = true;
-    for (Host host : hosts) {
-      Node node = host.node.get();
+    for (SimulatedMachine<?> host : hosts) {
+      Node node = host.node;
       if (node != null) {
         haveAllAgreed &= check(node) == TimeSource.AGREED;
       }
@@ -114,7 +110,7 @@ public final class ClockFaults {
 
   private boolean hasThreeMembers() {
     List<Node> running =
-        hosts.stream().map(host -> host.node.get()).filter(node -> node != null).toList();
+        hosts.stream().map(host -> host.node).filter(node -> node != null).toList();
     return !running.isEmpty() && running.stream().allMatch(it -> it.ring().members().size() >= 3);
   }
 
@@ -144,7 +140,7 @@ public final class ClockFaults {
     time.afterMillis(
         1_000,
         () -> {
-          Node node = victim.node.get();
+          Node node = victim.node;
           if (!isEnded && node != null && victim.clock.millisSinceSet() >= 1_000) {
             log.accept("monotonic clock " + hosts.indexOf(victim) + " leaps by " + millis + " ms");
             onLeap.accept(hosts.indexOf(victim));

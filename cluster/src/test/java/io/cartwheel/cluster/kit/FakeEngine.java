@@ -46,7 +46,7 @@ public final class FakeEngine implements StorageEngine {
 
   public boolean failsSyncs;
 
-  private final Map<Table, NavigableMap<byte[], byte[]>> tables = new HashMap<>();
+  private final Map<Table, TreeMap<byte[], byte[]>> tables = new HashMap<>();
   private final Set<List<Byte>> cold = new HashSet<>();
 
   /** From now on {@link #getIfWarm} does not know the row, until it is read or written. */
@@ -141,7 +141,8 @@ public final class FakeEngine implements StorageEngine {
   @Override
   public void close() {}
 
-  private NavigableMap<byte[], byte[]> table(Table table) {
+  /** The table itself, not a copy. */
+  public TreeMap<byte[], byte[]> table(Table table) {
     return tables.computeIfAbsent(table, absent -> new TreeMap<>(Arrays::compareUnsigned));
   }
 

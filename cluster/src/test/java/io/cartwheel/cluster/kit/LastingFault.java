@@ -33,29 +33,16 @@ public enum LastingFault {
   /** Longer pauses would make a starved node count as failed. */
   private static final int MAX_STARVED_MILLIS = 250;
 
-  /** A simulated machine with a running node. */
-  public interface Host {
-    String address();
-
-    /** Needed only where sites are linked. */
-    default String siteAddress() {
-      throw new IllegalStateException(address() + " has no site port");
-    }
-
-    void setDiskFull(boolean isFull);
-
-    void setDiskStalled(boolean isStalled);
-
-    void setPaused(boolean isPaused);
-  }
-
   /**
    * Where a fault strikes.
    *
    * @param peers the other nodes of the victim's site
    * @param remote the nodes of the other sites
    */
-  public record Target(Host victim, List<? extends Host> peers, List<? extends Host> remote) {}
+  public record Target(
+      SimulatedMachine<?> victim,
+      List<? extends SimulatedMachine<?>> peers,
+      List<? extends SimulatedMachine<?>> remote) {}
 
   /**
    * The last phase has its own random numbers, so it changes nothing that a seed does before it.
@@ -84,7 +71,7 @@ public enum LastingFault {
    * @return ends it; for a fault of links, that restores all links of the network
    */
   public Runnable begin(Target target, VirtualNetwork network, SplittableRandom random) {
-    Host victim = target.victim;
+    SimulatedMachine<?> victim = target.victim;
     return switch (this) {
       case FULL_DISK -> switchOn(victim::setDiskFull);
       case STALLED_DISK -> switchOn(victim::setDiskStalled);
@@ -98,12 +85,12 @@ public enum LastingFault {
   }
 
   /** Lets a node run for only a fifth of the time; returns what ends that. */
-  public static Runnable starve(Host victim, SimulatedTime time, int pauseMillis) {
+  public static Runnable starve(SimulatedMachine<?> victim, SimulatedTime time, int pauseMillis) {
     return new Pauses(victim, time, pauseMillis, () -> pauseMillis / 4).begin();
   }
 
   private static Runnable pauseRepeatedly(
-      Host victim, SimulatedTime time, SplittableRandom random) {
+      SimulatedMachine<?> victim, SimulatedTime time, SplittableRandom random) {
     int millis = PAUSE_MILLIS.get(random.nextInt(PAUSE_MILLIS.size()));
     return millis <= MAX_STARVED_MILLIS && random.nextBoolean()
         ? starve(victim, time, millis)
@@ -123,8 +110,8 @@ public enum LastingFault {
   private static Runnable muteOneWay(
       Target target, VirtualNetwork network, SplittableRandom random) {
     boolean isOutbound = random.nextBoolean();
-    Host one = target.peers.get(random.nextInt(target.peers.size()));
-    for (Host peer : random.nextBoolean() ? List.of(one) : target.peers) {
+    SimulatedMachine<?> one = target.peers.get(random.nextInt(target.peers.size()));
+    for (SimulatedMachine<?> peer : random.nextBoolean() ? List.of(one) : target.peers) {
       if (isOutbound) {
         network.mute(target.victim.address(), peer.address());
       } else {
@@ -135,13 +122,14 @@ public enum LastingFault {
   }
 
   private static final class Pauses {
-    private final Host victim;
+    private final SimulatedMachine<?> victim;
     private final SimulatedTime time;
     private final LongSupplier awakeMillis;
     private final int pauseMillis;
     private boolean hasEnded;
 
-    Pauses(Host victim, SimulatedTime time, int pauseMillis, LongSupplier awakeMillis) {
+    Pauses(
+        SimulatedMachine<?> victim, SimulatedTime time, int pauseMillis, LongSupplier awakeMillis) {
       this.victim = victim;
       this.time = time;
       this.pauseMillis = pauseMillis;

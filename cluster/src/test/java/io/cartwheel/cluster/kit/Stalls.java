@@ -11,7 +11,7 @@ import java.util.function.ObjLongConsumer;
  * Pauses several nodes at about the same time, as garbage collections or an overloaded host do.
  * None of them has failed.
  */
-public final class Stalls<H extends LastingFault.Host> {
+public final class Stalls<H extends SimulatedMachine<?>> {
   /**
    * The sizes of the clusters that stall: without fallbacks, with a quorum of them, and with two.
    */

@@ -10,8 +10,9 @@
  *   <li>The rows of one shard: {@link io.cartwheel.cluster.kit.OneShard}.
  *   <li>Coordinators of several nodes over fake rows: {@link
  *       io.cartwheel.cluster.kit.CoordinatorCluster}.
- *   <li>Whole nodes under virtual time: {@code node.SimulatedCluster}, and with every fault there
- *       is, {@code simulate.Run}.
+ *   <li>Whole nodes under virtual time, each on a {@link
+ *       io.cartwheel.cluster.kit.SimulatedMachine}: {@code node.SimulatedCluster}, and with every
+ *       fault there is, {@code simulate.Run}.
  *   <li>Real sockets and threads: {@code transport.SocketNode}, which only sends and records, and
  *       {@code node.NettyCluster} of whole nodes.
  * </ul>

@@ -47,7 +47,7 @@ class HeldUpNodesTest {
   void nodeWithAStalledEngine_staysReachableAndIsServedAround() {
     start(3);
     setAll("old");
-    cluster.machine(1).stallEngine(true);
+    cluster.machine(1).setDiskStalled(true);
     // The first writes find out.
     writeAtOnce(1, "w", 50);
     cluster.time.advanceMillis(2_000);
@@ -61,7 +61,7 @@ class HeldUpNodesTest {
     }
     assertNull(NodeProbe.leftovers(cluster.machine(1).node));
 
-    cluster.machine(1).stallEngine(false);
+    cluster.machine(1).setDiskStalled(false);
     cluster.time.advanceMillis(2_000);
     setAll("after");
     cluster.time.advanceMillis(2_000);
@@ -78,7 +78,7 @@ class HeldUpNodesTest {
     start(3);
     setAll("old");
     for (int node = 0; node < 3; node++) {
-      cluster.machine(node).stallEngine(true);
+      cluster.machine(node).setDiskStalled(true);
       writeAtOnce(node, "w", 50);
     }
     cluster.time.advanceMillis(4_000);
@@ -98,7 +98,7 @@ class HeldUpNodesTest {
     }
 
     for (int node = 0; node < 3; node++) {
-      cluster.machine(node).stallEngine(false);
+      cluster.machine(node).setDiskStalled(false);
     }
     cluster.time.advanceMillis(100);
     setAll("after");
@@ -112,7 +112,7 @@ class HeldUpNodesTest {
     List<List<Result<byte[]>>> written = new ArrayList<>();
     for (int round = 0; round < 20; round++) {
       for (int node = 0; node < nodes; node++) {
-        cluster.machine(node).stallEngine(round % 2 == 0);
+        cluster.machine(node).setDiskStalled(round % 2 == 0);
       }
       for (int i = 0; i < 30; i++) {
         written.add(writeAtOnce(i % nodes, "r" + round + "-" + i + "-", 10));
@@ -128,7 +128,7 @@ class HeldUpNodesTest {
   @Test
   void overloadOfAStalledNode_leavesNothingBehind() {
     start(1);
-    cluster.machine(0).stallEngine(true);
+    cluster.machine(0).setDiskStalled(true);
     List<Result<byte[]>> results = writeAtOnce(0, "k", 500);
     cluster.time.advanceMillis(3_100);
     List<Result<byte[]>> refused = writeAtOnce(0, "l", 20_000);
@@ -138,7 +138,7 @@ class HeldUpNodesTest {
     assertEquals(500, results.size(), "in time");
     results.forEach(result -> assertInstanceOf(Failure.NoQuorum.class, result.failure()));
 
-    cluster.machine(0).stallEngine(false);
+    cluster.machine(0).setDiskStalled(false);
     cluster.time.advanceMillis(100);
     assertNull(NodeProbe.leftovers(cluster.machine(0).node));
     assertNull(cluster.set(0, "k", "v").failure());

@@ -66,7 +66,7 @@ class ImpairedNodeTest {
   /** Impairs n2, and lets the others find out. */
   private void impair(SimulatedCluster cluster, LastingFault fault) {
     isFull = fault == LastingFault.FULL_DISK;
-    cluster.machine(2).stallEngine(fault == LastingFault.STALLED_DISK);
+    cluster.machine(2).setDiskStalled(fault == LastingFault.STALLED_DISK);
     write(cluster, "early");
     cluster.time.advanceMillis(4_000);
   }
@@ -88,7 +88,7 @@ class ImpairedNodeTest {
   void writeThatItsCoordinatorHasStaged_succeedsOnce_whenTheEngineStalls() {
     try (SimulatedCluster cluster = start(3)) {
       List<Machine> owners = cluster.preferenceList("key");
-      owners.get(0).stallEngine(true);
+      owners.get(0).setDiskStalled(true);
 
       assertNull(cluster.append(owners.get(1).index, "key", "x").failure());
 
@@ -105,7 +105,7 @@ class ImpairedNodeTest {
       cluster.startAll();
       cluster.time.advanceMillis(3_000);
       List<Machine> owners = cluster.preferenceList("key");
-      owners.get(0).stallEngine(true);
+      owners.get(0).setDiskStalled(true);
 
       assertInstanceOf(
           Failure.NoQuorum.class, cluster.append(owners.get(1).index, "key", "x").failure());
@@ -179,7 +179,7 @@ class ImpairedNodeTest {
       assertEquals(KEYS, expired.size());
 
       isFull = false;
-      cluster.machine(2).stallEngine(false);
+      cluster.machine(2).setDiskStalled(false);
       cluster.time.advanceMillis(10_000);
       assertEquals(KEYS, expired.size());
     }
@@ -248,7 +248,7 @@ class ImpairedNodeTest {
   void stalledOwner_keepsNoOtherReplicaOutOfSync() {
     try (SimulatedCluster cluster = start(3)) {
       Machine healthy = cluster.machine(0);
-      cluster.machine(2).stallEngine(true);
+      cluster.machine(2).setDiskStalled(true);
       write(cluster, "key");
 
       healthy.holdShards(500);

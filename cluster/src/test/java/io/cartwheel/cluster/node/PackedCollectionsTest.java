@@ -138,12 +138,12 @@ class PackedCollectionsTest extends OneCollection {
   void collectionThatOutgrowsItsPackWhileTheEngineStalls_isStoredWhole() {
     start(1);
     fill(0, LIMIT - 1);
-    nodes.get(0).stallEngine(true);
+    nodes.get(0).setDiskStalled(true);
     for (int field : new int[] {LIMIT - 1, LIMIT}) {
       begin(key -> fields(key).put(new Element(name(field), new byte[1])));
       cluster.time.advanceMillis(5);
     }
-    nodes.get(0).stallEngine(false);
+    nodes.get(0).setDiskStalled(false);
     cluster.time.advanceMillis(100);
 
     restart(0, Pack.Limits.DEFAULTS);

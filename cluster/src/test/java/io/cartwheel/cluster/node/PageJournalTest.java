@@ -80,10 +80,10 @@ class PageJournalTest extends OneCollection {
     startWithFields();
     for (int round = 0; round < 20; round++) {
       change(30);
-      nodes.get(0).stallEngine(true);
+      nodes.get(0).setDiskStalled(true);
       // Long enough for it to begin to write its pages.
       cluster.time.advanceMillis(600);
-      nodes.get(0).stallEngine(false);
+      nodes.get(0).setDiskStalled(false);
       cluster.time.advanceMillis(round);
     }
     cluster.time.advanceMillis(100);

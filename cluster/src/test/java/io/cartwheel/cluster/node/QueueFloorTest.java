@@ -25,7 +25,7 @@ class QueueFloorTest extends OneCollection {
     nextField = REMOVED;
     appendSome();
 
-    nodes.get(0).stallEngine(true);
+    nodes.get(0).setDiskStalled(true);
     begin(key -> IntStream.range(1, REMOVED).forEach(field -> fields(key).remove(name(field))));
     appendSome();
 
@@ -33,7 +33,7 @@ class QueueFloorTest extends OneCollection {
     assertFalse(holds(1, 1) || holds(2, 1), "the other owners have the removal");
     assertFalse(hasFloor(1) || hasFloor(2), "the floor has passed what a crash would bring back");
 
-    nodes.get(0).stallEngine(false);
+    nodes.get(0).setDiskStalled(false);
     cluster.time.advanceMillis(1_000);
     appendSome();
 

@@ -29,11 +29,11 @@ class SiteRollbackTest extends TwoSites {
     sites.sync();
   }
 
-  private static List<StallingEngine> snapshot(SimulatedCluster site) {
+  private static List<ProbedDisk> snapshot(SimulatedCluster site) {
     return machines(site).map(Machine::copyDisk).toList();
   }
 
-  private static void restartOn(SimulatedCluster site, List<StallingEngine> disks) {
+  private static void restartOn(SimulatedCluster site, List<ProbedDisk> disks) {
     machines(site).forEach(Machine::kill);
     for (Machine node : machines(site).toList()) {
       node.disk.close();
@@ -71,9 +71,9 @@ class SiteRollbackTest extends TwoSites {
   @Test
   void snapshotsFromBeforeAPurge_stayRefused_untilTheLatestDisksAreBack() {
     linkWithKey(3);
-    List<StallingEngine> old = snapshot(west);
+    List<ProbedDisk> old = snapshot(west);
     deleteAndPurge();
-    List<StallingEngine> latest = snapshot(west);
+    List<ProbedDisk> latest = snapshot(west);
     restartOn(west, old);
     assertRefused(west, east);
     sites.all.forEach(site -> restartOn(site, snapshot(site)));
@@ -89,7 +89,7 @@ class SiteRollbackTest extends TwoSites {
     cut(east, west);
     sites.write(west, "k", Draft::delete);
     pass(FLOOR_MILLIS);
-    List<StallingEngine> old = snapshot(east);
+    List<ProbedDisk> old = snapshot(east);
     reunite();
     awaitPurge("k");
     restartOn(east, old);
@@ -100,7 +100,7 @@ class SiteRollbackTest extends TwoSites {
   void snapshotFromBeforeAnExpiry_isRefused_withinTheGrace() {
     sites.graceMillis = 86_400_000;
     linkWithKey(1);
-    List<StallingEngine> old = snapshot(west);
+    List<ProbedDisk> old = snapshot(west);
     sites.beginExpire(east.machine(0), "k", 100);
     awaitPurge("k");
     restartOn(west, old);
@@ -111,7 +111,7 @@ class SiteRollbackTest extends TwoSites {
   void snapshotsFromAfterTheLastPurge_catchUp() {
     linkWithKey(3);
     deleteAndPurge();
-    List<StallingEngine> recent = snapshot(west);
+    List<ProbedDisk> recent = snapshot(west);
     assertNull(west.set(0, "later", "v").failure());
     sites.sync();
     restartOn(west, recent);
@@ -123,7 +123,7 @@ class SiteRollbackTest extends TwoSites {
   @Test
   void outdatedSite_isReplacedByANewOne_orGoesOnAlone() {
     linkWithKey(1);
-    List<StallingEngine> old = snapshot(west);
+    List<ProbedDisk> old = snapshot(west);
     deleteAndPurge();
     restartOn(west, old);
     assertRefused(west, east);

@@ -103,8 +103,7 @@ final class SitesRun {
   }
 
   private static ClockFaults clockFaults(SimulatedCluster site) {
-    List<ClockFaults.Host> hosts =
-        machines(site).map(it -> new ClockFaults.Host(it.clock, () -> it.node)).toList();
+    List<SimulatedCluster.Machine> hosts = machines(site).toList();
     return new ClockFaults(site.time, hosts, line -> {}, node -> {});
   }
 

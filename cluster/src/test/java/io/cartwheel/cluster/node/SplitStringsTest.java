@@ -171,8 +171,8 @@ class SplitStringsTest extends EditedStrings {
     damaged.kill();
     byte[] block = SplitRecords.placeOfBlock(HEAD, 3);
     Damage damage = new Damage(List.of(Salvages.FILE), List.of(), false);
-    try (StallingEngine whole = damaged.copyDisk();
-        StallingEngine broken = damaged.copyDisk()) {
+    try (ProbedDisk whole = damaged.copyDisk();
+        ProbedDisk broken = damaged.copyDisk()) {
       Salvages.lose(broken, NodeStore.ROWS, KeyRange.closed(block, block));
       lose(damaged, block);
 

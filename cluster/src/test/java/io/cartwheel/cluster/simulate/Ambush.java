@@ -8,7 +8,7 @@ import java.util.SplittableRandom;
  * Clients that come just when a fault, or its end, has left a node without what others know: they
  * write the plain keys of which it is the first owner.
  */
-final class Ambush implements FaultInjector.Watcher {
+final class Ambush implements Storms.Watcher {
   private static final int RETURN_LOOKS = 500;
   private static final long RETURN_LOOK_NANOS = 2_000_000;
 
@@ -52,11 +52,11 @@ final class Ambush implements FaultInjector.Watcher {
    */
   @Override
   public void onReturned(Machine at) {
-    awaitReturn(at, at.process(), RETURN_LOOKS, RETURN_LOOK_NANOS);
+    awaitReturn(at, at.starts(), RETURN_LOOKS, RETURN_LOOK_NANOS);
   }
 
   private void awaitReturn(Machine at, long process, int looks, long lookNanos) {
-    if (looks == 0 || workload.isDone() || !at.takesRequests() || at.process() != process) {
+    if (looks == 0 || workload.isDone() || !at.takesRequests() || at.starts() != process) {
       return;
     }
     if (!calm.isNow()) {
@@ -96,7 +96,7 @@ final class Ambush implements FaultInjector.Watcher {
   @Override
   public void onMissed(Machine machine) {
     for (Machine other : machines) {
-      if (other != machine && !other.isFrozen()) {
+      if (other != machine && !other.isPaused()) {
         setAllOf(machine, other);
       }
     }
@@ -105,7 +105,7 @@ final class Ambush implements FaultInjector.Watcher {
   /** Nobody has told it yet what it has missed. */
   @Override
   public void onResumed(Machine machine) {
-    awaitReturn(machine, machine.process(), RETURN_LOOKS, WAKING_LOOK_NANOS);
+    awaitReturn(machine, machine.starts(), RETURN_LOOKS, WAKING_LOOK_NANOS);
   }
 
   /** Writes all plain keys whose first owner the one is, at the other. */

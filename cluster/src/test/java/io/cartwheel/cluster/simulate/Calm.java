@@ -105,7 +105,7 @@ final class Calm {
   View around(String key, int... askedNodes) {
     Set<String> addresses = new HashSet<>();
     IntStream.concat(ring.everOwnersOf(key), IntStream.of(askedNodes))
-        .forEach(node -> addresses.add(Machine.address(node)));
+        .forEach(node -> addresses.add(Machine.memberAddress(0, node)));
     return new View(way -> addresses.contains(way.from()) && addresses.contains(way.to()));
   }
 

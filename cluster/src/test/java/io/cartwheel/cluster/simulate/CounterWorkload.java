@@ -144,7 +144,7 @@ final class CounterWorkload implements Update.Decoder {
       } else {
         at.node.coordinator().write(WriteRequest.readModifyWrite(keys, this, 0), this::onAnswered);
       }
-      whenOrphaned(at, at.process());
+      whenOrphaned(at, at.starts());
     }
 
     private void onAnswered(Result<byte[]> result) {
@@ -170,7 +170,7 @@ final class CounterWorkload implements Update.Decoder {
       if (hasEnded) {
         return;
       }
-      if (at.isRunning() && at.process() == process) {
+      if (at.isRunning() && at.starts() == process) {
         time.after(LOOK_NANOS, () -> whenOrphaned(at, process));
       } else {
         next.run();

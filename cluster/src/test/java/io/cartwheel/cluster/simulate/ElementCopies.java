@@ -317,7 +317,7 @@ final class ElementCopies {
     stored.values().forEach(values -> values.forEach(value -> look(node, value, how)));
   }
 
-  private SimulatedDisk disk(int node) {
+  private LoggedDisk disk(int node) {
     return run.machines().get(node).disk;
   }
 

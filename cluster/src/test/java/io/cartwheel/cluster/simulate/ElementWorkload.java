@@ -126,7 +126,7 @@ final class ElementWorkload {
     List<Key> keys = names.stream().map(name -> new Key(History.bytes(name))).toList();
     TestUpdate update =
         new ElementUpdate(
-            request, new Decision.Place(at.index, at.process()), oracle, run.plan().seed());
+            request, new Decision.Place(at.index, at.starts()), oracle, run.plan().seed());
     Consumer<Result<byte[]>> done =
         result -> {
           onAnswered(request, result);
@@ -146,7 +146,7 @@ final class ElementWorkload {
                   : WriteRequest.readModifyWrite(keys, update, 0),
               done);
     }
-    whenOrphaned(at, at.process(), request, next);
+    whenOrphaned(at, at.starts(), request, next);
     return request;
   }
 
@@ -176,7 +176,7 @@ final class ElementWorkload {
     if (request.outcome != Request.Outcome.PENDING) {
       return;
     }
-    if (at.isRunning() && at.process() == process) {
+    if (at.isRunning() && at.starts() == process) {
       time.after(LOOK_NANOS, () -> whenOrphaned(at, process, request, next));
     } else {
       request.outcome = Request.Outcome.ORPHANED;

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.simulate;
 
+import io.cartwheel.cluster.environment.DiskSpace;
 import io.cartwheel.cluster.kit.LastingFault;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.message.MergeMessages;
@@ -74,8 +75,8 @@ final class LastingPhase {
 
   private void prepare() {
     run.machines().forEach(machine -> machine.readsTestUpdates = true);
-    if (fault == LastingFault.FULL_DISK && !victim.measuresFreeSpace) {
-      victim.measuresFreeSpace = true;
+    if (fault == LastingFault.FULL_DISK && victim.space == DiskSpace.AMPLE) {
+      victim.watchDiskSpace();
       run.restart(victim, 1);
       run.await(run.ring()::allSeeEachOther, "restart");
     }

@@ -1,6 +1,8 @@
 package io.cartwheel.cluster.simulate;
 
-import io.cartwheel.cluster.kit.VirtualNetwork;
+import io.cartwheel.cluster.kit.FaultInjector;
+import io.cartwheel.cluster.kit.FaultInjector.Link;
+import io.cartwheel.cluster.kit.SimulatedMachine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -14,21 +16,21 @@ final class LinkFaults {
       List.of(75, 150, 300, 320, 320, 400, 500, 500, 700, 1_000);
 
   private final SplittableRandom random;
-  private final VirtualNetwork network;
+  private final FaultInjector<SimulatedMachine<?>> injector;
   private final List<Machine> machines;
   private final Weather weather;
   private final Calm calm;
-  private final FaultInjector.Watcher watcher;
+  private final Storms.Watcher watcher;
 
   LinkFaults(
       SplittableRandom random,
-      VirtualNetwork network,
+      FaultInjector<SimulatedMachine<?>> injector,
       List<Machine> machines,
       Weather weather,
       Calm calm,
-      FaultInjector.Watcher watcher) {
+      Storms.Watcher watcher) {
     this.random = random;
-    this.network = network;
+    this.injector = injector;
     this.machines = machines;
     this.weather = weather;
     this.calm = calm;
@@ -37,19 +39,17 @@ final class LinkFaults {
 
   /** Two groups of nodes lose their connections. */
   void split() {
-    List<Machine> one = new ArrayList<>();
-    List<Machine> other = new ArrayList<>();
-    machines.forEach(machine -> (random.nextBoolean() ? one : other).add(machine));
-    for (Machine a : one) {
-      other.forEach(b -> cut(Fault.SPLIT, a, b));
-    }
+    List<SimulatedMachine<?>> one = new ArrayList<>();
+    List<SimulatedMachine<?>> other = new ArrayList<>();
+    machines.forEach(machine -> (random.nextBoolean() ? one : other).addAll(nodesOf(machine)));
+    record(Fault.SPLIT, injector.cut(one, other));
   }
 
   /** A node loses its connections to some others. */
   void cutOff(Machine machine) {
     for (Machine other : machines) {
       if (other != machine && random.nextInt(3) > 0) {
-        cut(Fault.CUT, machine, other);
+        record(Fault.CUT, injector.cut(nodesOf(machine), nodesOf(other)));
       }
     }
   }
@@ -75,27 +75,24 @@ final class LinkFaults {
   void speedUp() {
     weather.slow.clear();
     weather.unmerged.clear();
-    calm.endSlowness(FaultInjector.feltNanos(Fault.SLOW_LINK));
-  }
-
-  private void cut(Fault fault, Machine one, Machine other) {
-    network.cut(one.address(), other.address());
-    calm.begin(fault, Way.between(one, other));
+    calm.endSlowness(Storms.feltNanos(Fault.SLOW_LINK));
   }
 
   /** What the first sends to the second is lost from now on. */
-  void mute(Fault fault, Machine from, Machine to) {
-    network.mute(from.address(), to.address());
-    calm.begin(fault, Way.between(from, to));
+  void mute(Machine from, Machine to) {
+    record(Fault.ONE_WAY, injector.mute(nodesOf(from), nodesOf(to)));
   }
 
-  /** Nothing reaches or leaves a node any more. */
+  /** Nothing reaches or leaves a machine any more. */
   void silence(Machine machine) {
-    for (Machine other : machines) {
-      if (other != machine) {
-        mute(Fault.SILENCED, machine, other);
-        mute(Fault.SILENCED, other, machine);
-      }
-    }
+    record(Fault.SILENCED, injector.silence(nodesOf(machine)));
+  }
+
+  private List<SimulatedMachine<?>> nodesOf(Machine machine) {
+    return injector.machineOf(machine);
+  }
+
+  private void record(Fault fault, List<Link> links) {
+    links.forEach(link -> calm.begin(fault, new Way(link.from(), link.to())));
   }
 }

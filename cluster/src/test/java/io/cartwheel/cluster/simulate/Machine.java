@@ -1,37 +1,25 @@
 package io.cartwheel.cluster.simulate;
 
-import com.codahale.metrics.Gauge;
-import com.codahale.metrics.MetricRegistry;
-import io.cartwheel.cluster.environment.DiskSpace;
-import io.cartwheel.cluster.environment.EventLoop;
-import io.cartwheel.cluster.environment.ReadLimiter;
 import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.format.VersionRange;
 import io.cartwheel.cluster.kit.CacheWrite;
 import io.cartwheel.cluster.kit.FakeEventLoop;
-import io.cartwheel.cluster.kit.LastingFault;
-import io.cartwheel.cluster.kit.MachineClock;
-import io.cartwheel.cluster.kit.PlainPeers;
 import io.cartwheel.cluster.kit.Salvages;
+import io.cartwheel.cluster.kit.SimulatedMachine;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.kit.TestUpdates;
-import io.cartwheel.cluster.kit.Unbounded;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.membership.stored.Build;
 import io.cartwheel.cluster.membership.stored.StartRefusedException;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.node.Node;
-import io.cartwheel.cluster.node.NodePorts;
 import io.cartwheel.cluster.node.NodeProbe;
 import io.cartwheel.cluster.node.NodeSettings;
 import io.cartwheel.cluster.replica.RowProbe;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.Key;
-import io.cartwheel.cluster.ring.MachineIdentity;
-import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.MemberState;
-import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.threshold.ClusterThreshold;
 import io.cartwheel.cluster.version.ExpiryClock;
 import io.cartwheel.cluster.version.TimeSource;
@@ -47,8 +35,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** A machine with its disk and its clock; processes on it come and go. */
-final class Machine implements LastingFault.Host {
+/** A member's machine, which tells the oracles what happens to its disk and its processes. */
+final class Machine extends SimulatedMachine<LoggedDisk> {
   private static final int SHORT_STEP_DELAY_MILLIS = 500;
 
   private static final int IO_MILLIS = 2;
@@ -78,30 +66,16 @@ final class Machine implements LastingFault.Host {
     }
   }
 
-  final int index;
-  final SimulatedDisk disk;
-  final MachineClock clock;
   private final Surroundings around;
   private final SplittableRandom random;
   private List<String> seeds;
-  private List<FakeEventLoop> loops = List.of();
-  private FakeEventLoop control;
-  private SimulatedDisk.Engine engine;
-  private MetricRegistry metrics;
-  private boolean frozen;
+  private LoggedDisk.Engine engine;
   private final Queue<Runnable> frozenIo = new ArrayDeque<>();
   private long frozenSinceNanos;
   private long heldNanos;
-  private long process;
-  private int starts;
+  private int configurations;
   private boolean stopping;
   private long startedNanos;
-
-  /** Whether there is less room on the disk than is to be left. */
-  boolean isDiskLow;
-
-  /** Whether its next process looks at that. */
-  boolean measuresFreeSpace;
 
   /** Whether the run's workload has ended, and clients send {@link TestUpdates} instead. */
   boolean readsTestUpdates;
@@ -115,15 +89,12 @@ final class Machine implements LastingFault.Host {
   int stallPercent;
 
   /** A copy of the disk that somebody has put away, or null. */
-  SimulatedDisk.Copy copy;
+  LoggedDisk.Copy copy;
 
   Releases releases = Releases.CURRENT;
 
   /** Of its latest process. */
   VersionRange build;
-
-  /** Null while no process runs. */
-  Node node;
 
   /** How its process decides on updates. */
   SimulatedUpdates updates;
@@ -131,53 +102,24 @@ final class Machine implements LastingFault.Host {
   /** Writes of clients that this process has taken, by shard. */
   private long[] writes;
 
-  Machine(int index, List<String> seeds, SimulatedDisk disk, Surroundings around) {
-    this.index = index;
+  Machine(int index, List<String> seeds, LoggedDisk disk, Surroundings around) {
+    super(index, "n" + index, memberAddress(0, index), around.network, disk);
     this.seeds = seeds;
-    this.disk = disk;
     this.around = around;
-    this.measuresFreeSpace = around.plan.has(Fault.LOW_DISK);
-    this.clock = new MachineClock(around.time);
-    this.random = around.time.newRandom();
-  }
-
-  static String address(int index) {
-    return "10.0.0." + (index + 1) + ":16379";
-  }
-
-  @Override
-  public void setDiskFull(boolean isFull) {
-    isDiskLow = isFull;
-  }
-
-  @Override
-  public void setDiskStalled(boolean isStalled) {
-    disk.mood.stalls = isStalled;
-  }
-
-  @Override
-  public void setPaused(boolean isPaused) {
-    if (!isPaused) {
-      thaw();
-    } else if (isRunning()) {
-      freeze();
+    this.random = time.newRandom();
+    rack = around.plan.layout().rackOf(index);
+    weight = around.plan.layout().weightOf(index);
+    if (around.plan.has(Fault.LOW_DISK)) {
+      watchDiskSpace();
     }
-  }
-
-  @Override
-  public String address() {
-    return address(index);
-  }
-
-  boolean isRunning() {
-    return node != null;
   }
 
   /**
    * Whether a client may ask it: it runs, and nobody has told it to stop. Where nodes come and go,
    * it must have been in the ring.
    */
-  boolean takesRequests() {
+  @Override
+  public boolean takesRequests() {
     return node != null
         && !stopping
         && (!around.plan.has(Fault.MOVED) || node.ring().ownership() != null);
@@ -206,15 +148,6 @@ final class Machine implements LastingFault.Host {
                 peer -> peer.member().name().value().equals(other.toString()) && peer.reachable());
   }
 
-  boolean isFrozen() {
-    return frozen;
-  }
-
-  /** Different for each start of a process. */
-  long process() {
-    return process;
-  }
-
   /** When its process has started. */
   long startedNanos() {
     return startedNanos;
@@ -226,7 +159,7 @@ final class Machine implements LastingFault.Host {
    */
   boolean saysItIsCurrent(String key) {
     return takesRequests()
-        && !frozen
+        && !isPaused()
         && !around.plan.has(Fault.STALLED_ENGINE)
         && !around.plan.has(Fault.HELD_TURN)
         && node.ring().ownership() != null
@@ -247,28 +180,20 @@ final class Machine implements LastingFault.Host {
 
   /** How long this process has been held up so far, by pauses and by its disk. */
   long heldNanos() {
-    return heldNanos + (frozen ? around.time.monotonicNanos() - frozenSinceNanos : 0);
+    return heldNanos + (isPaused() ? time.monotonicNanos() - frozenSinceNanos : 0);
   }
 
   /**
    * @throws StartRefusedException if the disk is a copy that is too old to rejoin
    */
-  void start() {
-    clock.beforeStart();
-    process++;
-    startedNanos = around.time.monotonicNanos();
+  @Override
+  public void start() {
+    beginProcess(around.plan.shards());
+    loops.forEach(loop -> loop.setStall(this::stallNanos));
+    startedNanos = time.monotonicNanos();
     heldNanos = 0;
-    frozen = false;
     stopping = false;
-    frozenIo.clear();
     writes = new long[around.plan.shards()];
-    loops = new ArrayList<>();
-    for (int i = 0; i < around.plan.shards(); i++) {
-      FakeEventLoop loop = newLoop();
-      loop.setStall(this::stallNanos);
-      loops.add(loop);
-    }
-    control = newLoop();
     if (disk.isDamaged()) {
       List<byte[]> hints = hints();
       disk.salvage();
@@ -285,8 +210,9 @@ final class Machine implements LastingFault.Host {
     }
   }
 
-  private FakeEventLoop newLoop() {
-    FakeEventLoop loop = around.time.newLoop();
+  @Override
+  protected FakeEventLoop newLoop() {
+    FakeEventLoop loop = time.newLoop();
     loop.setRate(clock.rate());
     loop.setOnFailure(this::onLoopFailed);
     return loop;
@@ -307,39 +233,27 @@ final class Machine implements LastingFault.Host {
   }
 
   private void startNode() {
-    long present = process;
+    long present = starts();
     build = releases.installed(this);
-    metrics = new MetricRegistry();
     updates =
         new SimulatedUpdates(
-            around.oracle, new Decision.Place(index, process), () -> NodeProbe.hybridMillis(node));
-    Node started =
-        new Node(
+            around.oracle, new Decision.Place(index, starts()), () -> NodeProbe.hybridMillis(node));
+    createNode(
+        new Program(
             settings(),
-            new NodePorts(
-                clock,
-                List.<EventLoop>copyOf(loops),
-                control,
-                around.network.forProcess(control, loops),
-                engine,
-                measuresFreeSpace ? this::space : DiskSpace.AMPLE,
-                task -> io(present, task),
-                task -> io(present, task),
-                ReadLimiter.NONE,
-                around.time.newRandom(),
-                new Build(build, version -> true),
-                Unbounded.memory(),
-                null,
-                ClusterThreshold.STANDARD),
+            new Build(build, version -> true),
+            ClusterThreshold.STANDARD,
+            null,
             decoder(),
-            metrics,
-            cause -> around.onDiskFailed.run());
-    node = started;
+            cause -> around.onDiskFailed.run()),
+        engine,
+        task -> io(present, task));
+    Node started = node;
     for (int shard = 0; shard < loops.size(); shard++) {
       new SwapOracle(this, shard, loops.get(shard), around).start();
     }
     started.start();
-    if (process > 1) {
+    if (starts() > 1) {
       started.ring().scrub();
     }
   }
@@ -351,20 +265,16 @@ final class Machine implements LastingFault.Host {
 
   /** The time that a client of this machine goes by. */
   long nowMillis() {
-    return hasTime() ? node.coordinator().nowMillis() : around.time.wallMillis();
+    return hasTime() ? node.coordinator().nowMillis() : time.wallMillis();
   }
 
   private Update.Decoder decoder() {
     Update.Decoder ofWorkload =
         around.plan.collections()
-            ? around.elements.apply(new Decision.Place(index, process))
+            ? around.elements.apply(new Decision.Place(index, starts()))
             : updates;
     return CacheWrite.besides(
         bytes -> (readsTestUpdates ? new TestUpdates() : ofWorkload).decode(bytes));
-  }
-
-  private DiskSpace.Reading space() {
-    return new DiskSpace.Reading(isDiskLow ? 0 : 2, 1);
   }
 
   /** A failure that reaches the edge of a loop ends the process. */
@@ -396,22 +306,14 @@ final class Machine implements LastingFault.Host {
         "simulated",
         around.plan.partitions(),
         around.plan.keyspaces(),
-        new NodeSettings.Self(
-            new NodeName("n" + index),
-            around.plan.layout().rackOf(index),
-            around.plan.layout().weightOf(index),
-            address(),
-            address() + "0",
-            address() + "1",
-            Member.TlsAddresses.NONE,
-            MachineIdentity.UNKNOWN),
-        new NodeSettings.Peering(List.of(), 0, seeds, false, PlainPeers.security("")),
+        self(),
+        peering(seeds, false),
         timeouts(),
         around
             .plan
             .limits()
-            .withBlocks(SplitStrings.layout(around.plan.seed(), index, starts))
-            .withPacking(PackedChanges.limits(around.plan.seed(), index, starts++)),
+            .withBlocks(SplitStrings.layout(around.plan.seed(), index, configurations))
+            .withPacking(PackedChanges.limits(around.plan.seed(), index, configurations++)),
         repair());
   }
 
@@ -433,8 +335,8 @@ final class Machine implements LastingFault.Host {
     for (FakeEventLoop loop : loops) {
       if (loop.inLoop() && nanos > 0) {
         loop.hold(nanos);
-        long ofProcess = process;
-        around.time.after(nanos, () -> heldNanos += ofProcess == process ? nanos : 0);
+        long ofProcess = starts();
+        time.after(nanos, () -> heldNanos += ofProcess == starts() ? nanos : 0);
       }
     }
   }
@@ -446,70 +348,51 @@ final class Machine implements LastingFault.Host {
     }
     around.counts.add(Fault.HELD_TURN);
     long nanos = random.nextLong(1, 60) * 1_000_000;
-    long ofProcess = process;
-    around.time.after(nanos, () -> heldNanos += ofProcess == process ? nanos : 0);
+    long ofProcess = starts();
+    time.after(nanos, () -> heldNanos += ofProcess == starts() ? nanos : 0);
     return nanos;
   }
 
   /** For how long what was asked of its disk by now keeps somebody waiting yet. */
   long ioLeftNanos() {
-    return Math.max(0, ioUntilNanos - around.time.monotonicNanos());
+    return Math.max(0, ioUntilNanos - time.monotonicNanos());
   }
 
   private void io(long ofProcess, Runnable task) {
     long delay = ioDelayNanos + random.nextLong(50_000, IO_MILLIS * 1_000_000L);
-    ioUntilNanos = Math.max(ioUntilNanos, around.time.monotonicNanos() + delay);
-    around.time.after(delay, () -> runIo(ofProcess, task));
+    ioUntilNanos = Math.max(ioUntilNanos, time.monotonicNanos() + delay);
+    time.after(delay, () -> runIo(ofProcess, task));
   }
 
   private void runIo(long ofProcess, Runnable task) {
-    if (ofProcess != process || node == null) {
+    if (!isRunningSince(ofProcess)) {
       return;
     }
-    if (frozen) {
+    if (isPaused()) {
       frozenIo.add(task);
     } else {
       task.run();
     }
   }
 
-  void freeze() {
-    if (!frozen) {
-      frozen = true;
-      frozenSinceNanos = around.time.monotonicNanos();
-      loops.forEach(FakeEventLoop::pause);
-      control.pause();
-    }
+  @Override
+  protected void onPaused() {
+    frozenSinceNanos = time.monotonicNanos();
   }
 
-  void thaw() {
-    if (!frozen) {
-      return;
-    }
-    heldNanos = heldNanos();
-    frozen = false;
-    loops.forEach(FakeEventLoop::resume);
-    control.resume();
+  @Override
+  protected void onResumed() {
+    heldNanos += time.monotonicNanos() - frozenSinceNanos;
     List<Runnable> waiting = List.copyOf(frozenIo);
     frozenIo.clear();
-    long ofProcess = process;
-    waiting.forEach(task -> around.time.after(0, () -> runIo(ofProcess, task)));
+    long ofProcess = starts();
+    waiting.forEach(task -> time.after(0, () -> runIo(ofProcess, task)));
   }
 
-  /** As by {@code kill -9}: what was written is kept, and the peers see their connections end. */
-  void kill() {
-    around.network.kill(address());
-    end();
-  }
-
-  /** Without power: the peers are not told, and what was not synced may be gone. */
-  void crash() {
-    around.network.vanish(address());
-    end();
+  @Override
+  public void losePower() {
     List<byte[]> hints = hints();
-    if (disk.crash()) {
-      around.counts.add(Fault.LOST_TAIL);
-    }
+    super.losePower();
     around.oracle.onCrashed(index, keysOfForgotten(hints));
   }
 
@@ -537,34 +420,29 @@ final class Machine implements LastingFault.Host {
 
   /** The checksum hides a wrongly made patch from the other oracles. */
   private void checkPatches() {
-    if (metrics.counter("storage.patches.corrupt").getCount() > 0) {
+    if (count("storage.patches.corrupt") > 0) {
       throw new Violation(this + " has applied a patch, and got other bytes than its sender");
     }
   }
 
-  private void end() {
+  @Override
+  protected void onKilled() {
     checkSummaries();
     checkPatches();
-    loops.forEach(FakeEventLoop::stop);
-    control.stop();
     engine.abandon();
-    node = null;
-    frozen = false;
     frozenIo.clear();
   }
 
   /** Its node is declared dead, whatever is still on its disk. */
   void remove() {
-    if (isRunning()) {
-      kill();
-    }
+    kill();
     around.oracle.onRemoved(index);
   }
 
   /** Its node has left the ring, so others have all that may still be on its disk. */
   void giveUpDisk() {
     around.oracle.onLeft(index);
-    disk.lose();
+    disk.erase();
   }
 
   /** Its next process is a new node, which is told where members are. */
@@ -575,25 +453,25 @@ final class Machine implements LastingFault.Host {
   }
 
   void loseDisk() {
-    disk.lose();
+    disk.erase();
     around.oracle.onEmptied(index);
   }
 
-  void restore(SimulatedDisk.Copy old) {
+  void restore(LoggedDisk.Copy old) {
     List<byte[]> hints = hints();
     disk.restore(old);
-    long ageNanos = around.time.monotonicNanos() - old.madeNanos();
+    long ageNanos = time.monotonicNanos() - old.madeNanos();
     around.oracle.onRestored(index, ageNanos, keysOfForgotten(hints));
   }
 
   /** Takes no more requests, ends those under way, and then its process is gone. */
   void stop() {
-    long present = process;
+    long present = starts();
     stopping = true;
     node.stop(() -> {
-      if (process == present && node != null) {
+      if (isRunningSince(present)) {
         engine.close();
-        end();
+        kill();
       }
     });
   }
@@ -603,18 +481,8 @@ final class Machine implements LastingFault.Host {
     checkSummaries();
     checkPatches();
     String left = NodeProbe.leftovers(node);
-    long waiting = metrics.counter("storage.waiting").getCount();
+    long waiting = count("storage.waiting");
     return left == null && waiting > 0 ? waiting + " operations wait for rows" : left;
-  }
-
-  @Override
-  public String toString() {
-    return "n" + index;
-  }
-
-  /** 0 if the process has no such gauge. */
-  long gauge(String name) {
-    return metrics.getMetrics().get(name) instanceof Gauge<?> gauge ? (Long) gauge.getValue() : 0;
   }
 
   /** For its next start. */

@@ -19,7 +19,7 @@ final class OrphanMarks {
 
   private OrphanMarks() {}
 
-  static void check(SimulatedDisk disk, List<WriteBatch.Operation> applied) {
+  static void check(LoggedDisk disk, List<WriteBatch.Operation> applied) {
     for (WriteBatch.Operation operation : applied) {
       byte[] page = operation.key();
       if (operation.table().equals(NodeStore.PAGES) && Arrays.compareUnsigned(page, MARKS) < 0) {
@@ -28,7 +28,7 @@ final class OrphanMarks {
     }
   }
 
-  private static void check(SimulatedDisk disk, byte[] place) {
+  private static void check(LoggedDisk disk, byte[] place) {
     Key key = Key.of(RecordDecoder.entryAt(place));
     byte[] end = StorageKey.afterKeyOf(key).bytes();
     byte[] mark = new ByteWriter().writeRaw(MARKS).writeRaw(place).finish();

@@ -27,11 +27,11 @@ final class PackedChanges {
 
   private record Before(boolean isPacked, int records, SortedMap<byte[], byte[]> rows) {}
 
-  private final SimulatedDisk disk;
+  private final LoggedDisk disk;
   private final SortedMap<Key, Before> keys = new TreeMap<>();
 
   /** To be made before the batch is applied. */
-  PackedChanges(SimulatedDisk disk, List<WriteBatch.Operation> batch) {
+  PackedChanges(LoggedDisk disk, List<WriteBatch.Operation> batch) {
     this.disk = disk;
     for (WriteBatch.Operation operation : batch) {
       if (operation.table().equals(RowProbe.ROWS)) {
@@ -68,7 +68,7 @@ final class PackedChanges {
   }
 
   /** After the batch has been applied. */
-  void report(SimulatedDisk.Observer observer, Fault.Counts counts) {
+  void report(LoggedDisk.Observer observer, Fault.Counts counts) {
     keys.forEach((key, before) -> {
       int records = range(RowProbe.ROWS, key).size();
       if (isPacked(key) && (records > 1 || !range(NodeStore.PAGES, key).isEmpty())) {
@@ -82,7 +82,7 @@ final class PackedChanges {
   }
 
   private static void report(
-      SimulatedDisk.Observer observer,
+      LoggedDisk.Observer observer,
       SortedMap<byte[], byte[]> before,
       SortedMap<byte[], byte[]> after) {
     SortedSet<byte[]> places = new TreeSet<>(Arrays::compareUnsigned);

@@ -104,7 +104,7 @@ final class Requests {
             kind,
             keys,
             at.index,
-            at.process(),
+            at.starts(),
             time.monotonicNanos(),
             at.heldNanos(),
             at.nowMillis(),
@@ -256,7 +256,7 @@ final class Requests {
       time.after(
           0,
           () -> {
-            if (at.isRunning() && at.process() == request.process) {
+            if (at.isRunning() && at.starts() == request.process) {
               oracle.checkIsStored(request, result.value());
             }
           });
@@ -327,7 +327,7 @@ final class Requests {
           if (request.outcome != Request.Outcome.PENDING) {
             return;
           }
-          if (at.isRunning() && at.process() == request.process) {
+          if (at.isRunning() && at.starts() == request.process) {
             whenOrphaned(at, request, next);
           } else {
             request.outcome = Request.Outcome.ORPHANED;

@@ -63,7 +63,7 @@ final class Run implements Disks {
   private final Calm calm;
   private final Suspicions suspicions;
   private final Oracle oracle;
-  private final FaultInjector faults;
+  private final Storms faults;
   private final Requests requests;
   private final Workload workload;
   private final ElementOracle elements;
@@ -101,7 +101,7 @@ final class Run implements Disks {
     network.observe(observer);
     List<String> seeds = new ArrayList<>();
     for (int i = 0; i < plan.nodes(); i++) {
-      seeds.add(Machine.address(i));
+      seeds.add(Machine.memberAddress(0, i));
     }
     for (int i = 0; i < nodes(); i++) {
       machines.add(machine(i, engine, seeds));
@@ -124,7 +124,7 @@ final class Run implements Disks {
             counters,
             transactions);
     this.faults =
-        new FaultInjector(
+        new Storms(
             plan,
             time,
             network,
@@ -136,11 +136,11 @@ final class Run implements Disks {
   }
 
   private Machine machine(int index, String engine, List<String> seeds) {
-    SimulatedDisk disk =
-        new SimulatedDisk(
+    LoggedDisk disk =
+        new LoggedDisk(
             time,
             engine,
-            new SimulatedDisk.Observer() {
+            new LoggedDisk.Observer() {
               @Override
               public void onBatch() {
                 oracle.onBatch(index);
@@ -372,7 +372,7 @@ final class Run implements Disks {
     for (Request request : oracle.history().requests) {
       if (request.begunInCalm
           && request.outcome == Request.Outcome.PENDING
-          && machines.get(request.node).process() == request.process) {
+          && machines.get(request.node).starts() == request.process) {
         throw new Violation(request + " " + request.keys + " is never answered");
       }
     }

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 /**
  * The production's log, as it runs on the disk of one machine. When the power goes it decides what
  * is left of the batches that were not synced; and whenever a process finds it, it must hold just
- * what {@link SimulatedDisk} knows.
+ * what {@link LoggedDisk} knows.
  */
 final class SimulatedLog {
   /** Small, so that rows go to the engine behind again and again. */

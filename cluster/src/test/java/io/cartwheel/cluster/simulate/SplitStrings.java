@@ -67,7 +67,7 @@ final class SplitStrings {
 
   /** Tells the observer of an operation as if no string were split. */
   void report(
-      SimulatedDisk.Observer observer,
+      LoggedDisk.Observer observer,
       WriteBatch.Operation operation,
       byte[] before,
       Fault.Counts counts) {

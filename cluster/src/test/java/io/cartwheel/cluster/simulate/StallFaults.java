@@ -78,7 +78,7 @@ final class StallFaults {
     boolean fails =
         plan.victim() == owner.index && StallPlans.FAILURES.stream().anyMatch(plan::has);
     if (aimed == MAX_AIMED_PER_STORM
-        || machines.stream().anyMatch(one -> !one.isRunning() || one.isFrozen())
+        || machines.stream().anyMatch(one -> !one.isRunning() || one.isPaused())
         || (!fails && random.nextInt(LOCKS_ONE_IN) > 0)) {
       return false;
     }

@@ -118,7 +118,7 @@ final class TransactionWorkload implements Update.Decoder {
     } else {
       askPlainly(at, request, next);
     }
-    whenOrphaned(at, at.process(), request, next);
+    whenOrphaned(at, at.starts(), request, next);
   }
 
   private void askPlainly(Machine at, LoggedRequest request, Runnable next) {
@@ -172,7 +172,7 @@ final class TransactionWorkload implements Update.Decoder {
             ? 0
             : random.nextLong(random.nextInt(30) == 0 ? 2_000 * MILLI : 20 * MILLI);
     int holdAt = 1 + random.nextInt(steps.size());
-    long process = at.process();
+    long process = at.starts();
     at.node
         .coordinator()
         .transact(
@@ -199,10 +199,10 @@ final class TransactionWorkload implements Update.Decoder {
    * is gone.
    */
   private void after(long nanos, Machine at, long process, Runnable task) {
-    if (!at.isRunning() || at.process() != process) {
+    if (!at.isRunning() || at.starts() != process) {
       return;
     }
-    if (nanos == 0 && !at.isFrozen()) {
+    if (nanos == 0 && !at.isPaused()) {
       task.run();
     } else {
       time.after(Math.max(nanos, MILLI), () -> after(0, at, process, task));
@@ -354,7 +354,7 @@ final class TransactionWorkload implements Update.Decoder {
     if (request.outcome != Request.Outcome.PENDING) {
       return;
     }
-    if (at.isRunning() && at.process() == process) {
+    if (at.isRunning() && at.starts() == process) {
       time.after(LOOK_NANOS, () -> whenOrphaned(at, process, request, next));
     } else {
       request.outcome = Request.Outcome.ORPHANED;

@@ -84,14 +84,14 @@ final class Weather implements VirtualNetwork.Weather {
   }
 
   private long late(Way way, long nanos) {
-    calm.disturb(way, nanos + FaultInjector.feltNanos(Fault.LATE));
+    calm.disturb(way, nanos + Storms.feltNanos(Fault.LATE));
     return nanos;
   }
 
   private boolean hits(Way way, Fault fault) {
     if (plan.has(fault) && random.nextInt(100) < percent) {
       counts.add(fault);
-      calm.disturb(way, FaultInjector.feltNanos(fault));
+      calm.disturb(way, Storms.feltNanos(fault));
       return true;
     }
     return false;

@@ -2,6 +2,7 @@ package io.cartwheel.resp.simulate;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.cartwheel.cluster.kit.FaultInjector;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.TransactionMessages.StoreRecord;
 import io.cartwheel.cluster.ring.NodeName;
@@ -127,7 +128,7 @@ final class AbandonWorkload implements Workload {
                 || (record != null
                     && call.beganNanos < record.nanos
                     && record.nanos <= outage.beganNanos()));
-    boolean wasRunning = outage == null || outage.kind() == MachineOutages.Kind.CUT;
+    boolean wasRunning = outage == null || outage.kind() == FaultInjector.Outage.CUT;
     // A node that is cut off refuses a new command within the recommended timeout.
     boolean wasHasty =
         call.endedNanos - call.beganNanos < TimeUnit.MILLISECONDS.toNanos(RECOMMENDED_MILLIS);

@@ -111,7 +111,7 @@ class AbandonedWritesTest extends GatewayFixture {
     InlineClient patient = at(gateway).expect("PING", "+PONG");
     simulation.network.setWeather((from, to, message, drawnNanos) ->
         new VirtualNetwork.Passage(
-            List.of(FaultInjector.isOfStep(message, "Forward") ? 1_200_000_000L : drawnNanos),
+            List.of(FaultSchedule.isOfStep(message, "Forward") ? 1_200_000_000L : drawnNanos),
             true));
     setter.send("SET key old");
     patient.send("RPUSH list awaited");
@@ -159,7 +159,7 @@ class AbandonedWritesTest extends GatewayFixture {
     fenced.send("SET fenced old");
     pass(10);
     simulation.network.setWeather((from, to, message, drawnNanos) -> {
-      boolean isRecord = FaultInjector.isOfStep(message, "StoreRecord");
+      boolean isRecord = FaultSchedule.isOfStep(message, "StoreRecord");
       return new VirtualNetwork.Passage(List.of(isRecord ? 50_000_000L : drawnNanos), isRecord);
     });
     committed.send("SET committed old");
@@ -215,7 +215,7 @@ class AbandonedWritesTest extends GatewayFixture {
   /** Sets the keys to "new", but holds their locks for 100 ms. */
   private InlineClient holdLocks(List<String> keys) {
     simulation.network.setWeather((from, to, message, drawnNanos) -> {
-      boolean isRecord = FaultInjector.isOfStep(message, "StoreRecord");
+      boolean isRecord = FaultSchedule.isOfStep(message, "StoreRecord");
       return new VirtualNetwork.Passage(List.of(isRecord ? 100_000_000L : drawnNanos), isRecord);
     });
     InlineClient holder = at(member(0)).send("MSET " + String.join(" new ", keys) + " new");
@@ -242,7 +242,7 @@ class AbandonedWritesTest extends GatewayFixture {
 
   private void loseFrom(SimulatedNode node, String step) {
     simulation.network.setWeather((from, to, message, drawnNanos) -> {
-      boolean isLost = from.equals(node.address) && FaultInjector.isOfStep(message, step);
+      boolean isLost = from.equals(node.address) && FaultSchedule.isOfStep(message, step);
       return new VirtualNetwork.Passage(isLost ? List.of() : List.of(drawnNanos), false);
     });
   }

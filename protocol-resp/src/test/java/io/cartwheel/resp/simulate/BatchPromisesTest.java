@@ -184,7 +184,7 @@ class BatchPromisesTest {
     List<Call> calls = TakeoverWorkload.inBatch("{k}", last);
     calls.forEach(call -> call.orError("NOQUORUM"));
     simulation.network.setWeather((from, to, message, drawnNanos) -> {
-      boolean isRecord = FaultInjector.isOfStep(message, "StoreRecord");
+      boolean isRecord = FaultSchedule.isOfStep(message, "StoreRecord");
       isCut.compareAndSet(false, isRecord);
       boolean isLost =
           isCut.get()
@@ -244,7 +244,7 @@ class BatchPromisesTest {
   private void loseStep(String step) {
     simulation.network.setWeather((from, to, message, drawnNanos) ->
         new VirtualNetwork.Passage(
-            FaultInjector.isOfStep(message, step) ? List.of() : List.of(drawnNanos), false));
+            FaultSchedule.isOfStep(message, step) ? List.of() : List.of(drawnNanos), false));
   }
 
   private List<Call> send(int node, int count, IntFunction<Call> command) {

@@ -56,7 +56,7 @@ class BlockingPopsTest {
     simulation.time.advanceMillis(5_000);
     simulation.network.setWeather((from, to, message, drawnNanos) ->
         new VirtualNetwork.Passage(
-            FaultInjector.isOfStep(message, lostStep) || to.equals(deafNode)
+            FaultSchedule.isOfStep(message, lostStep) || to.equals(deafNode)
                 ? List.of()
                 : List.of(ROUND_TRIP_NANOS / 2),
             false));

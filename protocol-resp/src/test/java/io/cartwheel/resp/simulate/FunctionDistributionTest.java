@@ -33,7 +33,7 @@ class FunctionDistributionTest {
   void start(@TempDir Path directory) {
     for (int i = 0; i < 3; i++) {
       nodes.add(
-          new SimulatedNode(i, new Setup(1, 3, 1, Set.of(), false), time, network, directory));
+          new SimulatedNode(i, false, new Setup(1, 3, 1, Set.of(), false), network, directory));
     }
     nodes.forEach(SimulatedNode::start);
     assertTrue(time.runUntil(() -> nodes.stream().allMatch(SimulatedNode::reachesAll), 10_000));

@@ -310,11 +310,11 @@ class InstantTest {
   private VirtualNetwork.Passage passage(String from, String to, Message message, long delayNanos) {
     if (missesWrites
         && to.equals(slow.address)
-        && FaultInjector.isOfStep(message, "Merge|MergeAll")) {
+        && FaultSchedule.isOfStep(message, "Merge|MergeAll")) {
       return new VirtualNetwork.Passage(List.of(), false);
     }
     boolean isDelayed =
-        (delaysAllNodes || from.equals(slow.address)) && FaultInjector.isOfStep(message, delayed);
+        (delaysAllNodes || from.equals(slow.address)) && FaultSchedule.isOfStep(message, delayed);
     delays += isDelayed ? 1 : 0;
     return new VirtualNetwork.Passage(
         List.of(isDelayed ? DELAY_MILLIS * 1_000_000L : delayNanos), isDelayed);

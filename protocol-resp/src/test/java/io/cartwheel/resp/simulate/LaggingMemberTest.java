@@ -164,7 +164,7 @@ class LaggingMemberTest extends GatewayFixture {
     SimulatedNode slow = ownersOf("n").get(0);
     Set<String> sequencers = new HashSet<>();
     simulation.network.setWeather((from, to, message, nanos) -> {
-      if (FaultInjector.isOfStep(message, "Reserve")) {
+      if (FaultSchedule.isOfStep(message, "Reserve")) {
         sequencers.add(to);
       }
       return new VirtualNetwork.Passage(

@@ -54,7 +54,7 @@ final class LastingPhase {
 
   private void prepare() {
     first.sites.forEach(Simulation::expectLastingFault);
-    if (!victim.hasFallibleDisk()) {
+    if (!victim.disk.isVolatile()) {
       victim.kill();
       victim.makeDiskFallible();
       victim.start();

@@ -160,7 +160,7 @@ class LatecomersTest extends GatewayFixture {
 
   private void holdLocks(SimulatedNode executor) {
     simulation.network.setWeather((from, to, message, nanos) -> {
-      storedRecords += FaultInjector.isOfStep(message, "StoreRecord") ? 1 : 0;
+      storedRecords += FaultSchedule.isOfStep(message, "StoreRecord") ? 1 : 0;
       boolean isHeld = isHolding && to.equals(executor.address) && isLock(message);
       if (isHeld) {
         held.add(() -> simulation.network.inject(from, to, message));
@@ -168,14 +168,14 @@ class LatecomersTest extends GatewayFixture {
       boolean isDropped =
           dropsInquiries
               && to.equals(executor.address)
-              && FaultInjector.isOfStep(message, "Inquire|Wound");
+              && FaultSchedule.isOfStep(message, "Inquire|Wound");
       return new VirtualNetwork.Passage(
           isHeld || isDropped ? List.of() : List.of(CostMeter.DELAY_NANOS), false);
     });
   }
 
   private static boolean isLock(Message message) {
-    return FaultInjector.isOfStep(message, "LockedAndFetched|Granted");
+    return FaultSchedule.isOfStep(message, "LockedAndFetched|Granted");
   }
 
   private void release() {

@@ -27,7 +27,7 @@ final class LeaseWorkload implements Workload {
     this.simulation = simulation;
     this.skewMillis =
         simulation.setup.hasAny(Fault.CLOCK)
-            ? 2L * FaultInjector.MAX_CLOCK_ERROR_MILLIS
+            ? 2L * FaultSchedule.MAX_CLOCK_ERROR_MILLIS
             : simulation.setup.hasWrongClocks() ? ClockFaults.MAX_ERROR_MILLIS : 0;
     Lease lock = new Lease("lock", false, 200);
     Lease leader = new Lease("leader", false, simulation.any(List.of(300, 700, 2_000)));

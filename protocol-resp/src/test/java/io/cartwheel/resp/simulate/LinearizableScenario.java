@@ -3,6 +3,7 @@ package io.cartwheel.resp.simulate;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.cartwheel.cluster.kit.SimulatedDisk;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.Key;
@@ -119,7 +120,7 @@ abstract class LinearizableScenario {
             .anyMatch(loss ->
                 has(loss.from, from)
                     && has(loss.to, to)
-                    && FaultInjector.isOfStep(message, loss.step));
+                    && FaultSchedule.isOfStep(message, loss.step));
     return new VirtualNetwork.Passage(isLost ? List.of() : List.of(delayNanos), false);
   }
 
@@ -131,7 +132,7 @@ abstract class LinearizableScenario {
     sent.clear();
     simulation.time.runUntil(
         () -> {
-          sent.removeIf(message -> !FaultInjector.isOfStep(message, step));
+          sent.removeIf(message -> !FaultSchedule.isOfStep(message, step));
           return !sent.isEmpty();
         },
         LONG_MILLIS);
@@ -144,14 +145,14 @@ abstract class LinearizableScenario {
   }
 
   void losePower(SimulatedNode... nodes) {
-    restart(VolatileDisk::losePower, nodes);
+    restart(SimulatedDisk::losePower, nodes);
   }
 
   void loseDisk(SimulatedNode node) {
-    restart(VolatileDisk::erase, node);
+    restart(SimulatedDisk::erase, node);
   }
 
-  void restart(Consumer<VolatileDisk> damage, SimulatedNode... nodes) {
+  void restart(Consumer<SimulatedDisk> damage, SimulatedNode... nodes) {
     kill(nodes);
     for (SimulatedNode node : nodes) {
       damage.accept(node.disk());

@@ -70,7 +70,7 @@ class MachineLossTest extends GatewayFixture {
       boolean isLost =
           machine.contains(from)
               && !machine.contains(to)
-              && FaultInjector.isOfStep(message, "StoreRecord|Apply|ApplyAll");
+              && FaultSchedule.isOfStep(message, "StoreRecord|Apply|ApplyAll");
       return new VirtualNetwork.Passage(isLost ? List.of() : List.of(drawnNanos), false);
     });
     List<InlineClient> firsts = takeAll(prizes, gateway, "first");
@@ -99,7 +99,7 @@ class MachineLossTest extends GatewayFixture {
   private Set<SimulatedNode> witnessesOf(SimulatedNode executor, String key) {
     List<String> addresses = new ArrayList<>();
     simulation.network.setWeather((from, to, message, drawnNanos) -> {
-      if (from.equals(executor.address) && FaultInjector.isOfStep(message, "StoreRecord")) {
+      if (from.equals(executor.address) && FaultSchedule.isOfStep(message, "StoreRecord")) {
         addresses.add(to);
       }
       return new VirtualNetwork.Passage(List.of(drawnNanos), false);

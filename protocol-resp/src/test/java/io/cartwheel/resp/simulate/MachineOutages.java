@@ -1,5 +1,6 @@
 package io.cartwheel.resp.simulate;
 
+import io.cartwheel.cluster.kit.FaultInjector;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -10,21 +11,12 @@ import java.util.concurrent.TimeUnit;
  * wait no longer than for one silent node, and at the higher levels they get no error.
  */
 final class MachineOutages {
-  enum Kind {
-    /** The processes die, and their peers see the connections end. */
-    KILL,
-    /** The machine falls silent, and its disk loses what was not synced. */
-    POWER_LOSS,
-    /** The processes are suspended. */
-    FREEZE,
-    /** The nodes reach each other and their clients, but no other machine. */
-    CUT
-  }
 
   /**
    * @param endNanos when the machine comes back
    */
-  record Outage(Kind kind, List<SimulatedNode> nodes, long beganNanos, long endNanos) {
+  record Outage(
+      FaultInjector.Outage kind, List<SimulatedNode> nodes, long beganNanos, long endNanos) {
     boolean strikes(SimulatedNode node, long nanos) {
       return nodes.contains(node) && beganNanos <= nanos && nanos < endNanos;
     }
@@ -40,50 +32,24 @@ final class MachineOutages {
   }
 
   /** Begins an outage of this node's machine, which ends by itself. */
-  FaultTimeline.Window begin(Kind kind, SimulatedNode victim, long millis) {
+  FaultTimeline.Window begin(FaultInjector.Outage kind, SimulatedNode victim, long millis) {
     List<SimulatedNode> nodes = simulation.machineOf(victim);
     long now = simulation.time.monotonicNanos();
     all.add(new Outage(kind, nodes, now, now + TimeUnit.MILLISECONDS.toNanos(millis)));
     simulation.log(() -> kind + " of " + nodes + " for " + millis + " ms");
     simulation.count(kind + " of machines");
-    boolean dies = kind == Kind.KILL || kind == Kind.POWER_LOSS;
+    boolean dies = kind == FaultInjector.Outage.KILL || kind == FaultInjector.Outage.POWER_LOSS;
     FaultTimeline.Window window =
         simulation.timeline.open(dies ? Fault.KILL : Fault.MACHINE).hit(nodes);
-    nodes.forEach(node -> strike(kind, node));
+    Runnable end = simulation.injector.begin(kind, nodes);
     simulation.time.afterMillis(
         millis,
         () -> {
           simulation.log(() -> nodes + " are back");
-          simulation.network.restoreLinks();
-          for (SimulatedNode node : nodes) {
-            node.setPaused(false);
-            node.start();
-          }
+          end.run();
           window.closeOnRecovery();
         });
     return window;
-  }
-
-  private void strike(Kind kind, SimulatedNode node) {
-    switch (kind) {
-      case KILL -> node.kill();
-      case POWER_LOSS -> {
-        simulation.network.vanish(node.address);
-        node.kill();
-        if (node.hasFallibleDisk()) {
-          node.disk().losePower();
-        }
-      }
-      case FREEZE -> node.setPaused(true);
-      case CUT -> {
-        for (SimulatedNode other : simulation.allNodes()) {
-          if (!other.sharesMachineWith(node)) {
-            simulation.network.mute(node.address, other.address);
-            simulation.network.mute(other.address, node.address);
-          }
-        }
-      }
-    }
   }
 
   /** The outage from which a node suffered at that time. */

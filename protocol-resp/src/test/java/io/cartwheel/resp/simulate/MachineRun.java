@@ -1,5 +1,6 @@
 package io.cartwheel.resp.simulate;
 
+import io.cartwheel.cluster.kit.FaultInjector;
 import io.cartwheel.cluster.message.TransactionMessages.StoreRecord;
 import io.cartwheel.cluster.ring.Consistency;
 import java.nio.file.Path;
@@ -54,7 +55,7 @@ final class MachineRun {
           "lease", LeaseWorkload::new);
 
   /** An outage that the seed has drawn. */
-  record Planned(MachineOutages.Kind kind, Timeout timeout, long millis) {
+  record Planned(FaultInjector.Outage kind, Timeout timeout, long millis) {
     static Planned of(long aboveMillis, long upToMillis, SplittableRandom random) {
       List<Timeout> choices =
           Stream.of(Timeout.values())
@@ -64,10 +65,10 @@ final class MachineRun {
       // Some timeouts begin only when the silent link has been closed.
       long lateMillis = timeout.millis > SHORT_MILLIS ? Timeout.LINK.millis : 0;
       // A machine that comes back with its memory has more to get wrong.
-      List<MachineOutages.Kind> kinds =
+      List<FaultInjector.Outage> kinds =
           random.nextBoolean()
-              ? List.of(MachineOutages.Kind.values())
-              : List.of(MachineOutages.Kind.FREEZE, MachineOutages.Kind.CUT);
+              ? List.of(FaultInjector.Outage.values())
+              : List.of(FaultInjector.Outage.FREEZE, FaultInjector.Outage.CUT);
       return new Planned(
           kinds.get(random.nextInt(kinds.size())),
           timeout,

@@ -262,7 +262,7 @@ class MessageOrderTest extends GatewayFixture {
     start(3, Consistency.LINEARIZABLE);
     simulation.network.setWeather((from, to, message, nanos) ->
         new VirtualNetwork.Passage(
-            List.of(FaultInjector.isOfStep(message, "Lock.*") ? 100_000_000L : nanos), true));
+            List.of(FaultSchedule.isOfStep(message, "Lock.*") ? 100_000_000L : nanos), true));
     InlineClient writer = at(other(0)).send("INCR key");
     pass(5);
 

@@ -3,6 +3,7 @@ package io.cartwheel.resp.simulate;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.kit.FaultInjector;
 import io.cartwheel.cluster.message.ClusterEvent;
 import io.cartwheel.cluster.message.EventMessages;
 import io.cartwheel.cluster.message.Message;
@@ -292,7 +293,7 @@ final class MessageWorkload implements Workload {
     return simulation.outages.all.stream()
         .filter(outage -> outage.beganNanos() < untilNanos)
         .reduce((earlier, later) -> later)
-        .filter(outage -> outage.kind() == MachineOutages.Kind.CUT)
+        .filter(outage -> outage.kind() == FaultInjector.Outage.CUT)
         .filter(cut ->
             posts.stream()
                 .filter(post -> cut.nodes().contains(post.call.node))

@@ -55,7 +55,7 @@ class OperatorOrderTest {
     simulation.nodes.forEach(node -> node.build = next);
     simulation.network.setWeather((from, to, message, nanos) ->
         new VirtualNetwork.Passage(
-            FaultInjector.isOfStep(message, "TellVersion") ? List.of() : List.of(nanos), false));
+            FaultSchedule.isOfStep(message, "TellVersion") ? List.of() : List.of(nanos), false));
     simulation.nodes.forEach(SimulatedNode::start);
     SimulatedNode node = simulation.nodes.get(0);
     simulation.await("ring", () -> simulation.nodes.stream().allMatch(SimulatedNode::reachesAll));

@@ -183,7 +183,7 @@ class ParallelLocksTest extends GatewayFixture {
       boolean isHeld =
           from.equals(gateway.address)
               && owners.stream().anyMatch(owner -> owner.address.equals(to))
-              && FaultInjector.isOfStep(message, "LockAll|LockAndFetch");
+              && FaultSchedule.isOfStep(message, "LockAll|LockAndFetch");
       if (isHeld) {
         held.add(() -> simulation.network.inject(from, to, message));
       }

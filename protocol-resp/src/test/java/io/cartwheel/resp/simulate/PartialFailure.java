@@ -98,13 +98,13 @@ final class PartialFailure {
     }
     if (!losesOutput && !losesInput) {
       simulation.log(() -> one + " is disconnected from " + other);
-      simulation.network.cut(one.address, other.address);
+      simulation.injector.cut(List.of(one), List.of(other));
     }
   }
 
   private void mute(SimulatedNode from, SimulatedNode to) {
     simulation.log(() -> from + " cannot send to " + to);
-    simulation.network.mute(from.address, to.address);
+    simulation.injector.mute(List.of(from), List.of(to));
   }
 
   private void loseZone(String zone) {

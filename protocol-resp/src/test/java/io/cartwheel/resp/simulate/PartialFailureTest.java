@@ -104,7 +104,7 @@ class PartialFailureTest extends GatewayFixture {
       simulation.network.setWeather((from, to, message, nanos) -> {
         List<Long> ofRecord = to.equals(frozen.address) ? List.of(50_000_000L) : List.of();
         return new VirtualNetwork.Passage(
-            FaultInjector.isOfStep(message, "StoreRecord") ? ofRecord : List.of(nanos), false);
+            FaultSchedule.isOfStep(message, "StoreRecord") ? ofRecord : List.of(nanos), false);
       });
       List<InlineClient> first = stagger(executor, "INCR " + frozen + ":#");
       frozen.setPaused(true);
@@ -218,7 +218,7 @@ class PartialFailureTest extends GatewayFixture {
     InlineClient client = at(gateway).expect("INCR k", ":1");
     simulation.network.setWeather((from, to, message, nanos) ->
         new VirtualNetwork.Passage(
-            FaultInjector.isOfStep(message, hasCommitted ? "Verdict|AppliedAll" : "StoreRecord")
+            FaultSchedule.isOfStep(message, hasCommitted ? "Verdict|AppliedAll" : "StoreRecord")
                 ? List.of()
                 : List.of(nanos),
             false));

@@ -2,6 +2,7 @@ package io.cartwheel.resp.simulate;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.cartwheel.cluster.kit.SimulatedDisk;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -90,20 +91,20 @@ final class PowerLossPhase {
    * the one that got the least: it has rows of a transaction, but not its commit record.
    */
   private static void losePower(Simulation site) {
-    List<VolatileDisk> written =
+    List<SimulatedDisk> written =
         site.nodes.stream()
             .map(SimulatedNode::disk)
             .filter(disk -> !endsOfLargeBatches(disk).isEmpty())
             .sorted(Comparator.comparingLong(PowerLossPhase::unsyncedBytes))
             .toList();
-    List<VolatileDisk> keeping =
+    List<SimulatedDisk> keeping =
         switch (written.isEmpty() ? 0 : site.random.nextInt(4)) {
           case 0 -> written;
           case 1 -> List.of(site.any(written));
           default -> List.of(written.get(0));
         };
     for (SimulatedNode node : site.nodes) {
-      VolatileDisk disk = node.disk();
+      SimulatedDisk disk = node.disk();
       List<Integer> batches = disk.unsyncedBytes();
       int kept = keeping.contains(disk) ? site.any(endsOfLargeBatches(disk)) : 0;
       site.log(() -> node + " keeps " + kept + " of its batches " + batches);
@@ -114,7 +115,7 @@ final class PowerLossPhase {
     }
   }
 
-  private static List<Integer> endsOfLargeBatches(VolatileDisk disk) {
+  private static List<Integer> endsOfLargeBatches(SimulatedDisk disk) {
     List<Integer> bytes = disk.unsyncedBytes();
     return IntStream.rangeClosed(1, bytes.size())
         .filter(end -> bytes.get(end - 1) >= LARGE_BATCH_BYTES)
@@ -122,7 +123,7 @@ final class PowerLossPhase {
         .toList();
   }
 
-  private static long unsyncedBytes(VolatileDisk disk) {
+  private static long unsyncedBytes(SimulatedDisk disk) {
     return disk.unsyncedBytes().stream().mapToLong(Integer::longValue).sum();
   }
 

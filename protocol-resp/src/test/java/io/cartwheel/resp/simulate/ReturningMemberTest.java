@@ -153,7 +153,7 @@ class ReturningMemberTest extends GatewayFixture {
     Set<String> asked = new TreeSet<>();
     simulation.network.setWeather((from, to, message, nanos) -> {
       if (from.equals(gateway.address)
-          && (FaultInjector.isOfStep(message, "Open") || FaultInjector.isOfStep(message, "Lock"))) {
+          && (FaultSchedule.isOfStep(message, "Open") || FaultSchedule.isOfStep(message, "Lock"))) {
         asked.add(to);
       }
       return new VirtualNetwork.Passage(List.of(nanos), false);

@@ -36,8 +36,7 @@ final class SimulatedGateways {
   /** One more, which is not started yet. */
   SimulatedNode add() {
     SimulatedNode gateway =
-        new SimulatedNode(
-            all.size(), true, simulation.setup, simulation.time, simulation.network, directory);
+        new SimulatedNode(all.size(), true, simulation.setup, simulation.network, directory);
     gateway.partitions = simulation.nodes.get(0).partitions;
     gateway.build = build;
     all.add(gateway);

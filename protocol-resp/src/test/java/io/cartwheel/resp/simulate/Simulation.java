@@ -1,5 +1,6 @@
 package io.cartwheel.resp.simulate;
 
+import io.cartwheel.cluster.kit.FaultInjector;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.Tier;
 import io.cartwheel.cluster.kit.VirtualNetwork;
@@ -52,6 +53,7 @@ final class Simulation {
   final Clients clients;
   final VirtualNetwork network;
   final CostMeter meter = new CostMeter();
+  final FaultInjector<SimulatedNode> injector;
   final FaultTimeline timeline;
   final Operator operator;
   final PartialFailure partialFailure = new PartialFailure(this);
@@ -81,7 +83,7 @@ final class Simulation {
   /** The victim of {@link Fault#OUTAGE}. */
   @Nullable SimulatedNode failedNode;
 
-  private final FaultInjector faults;
+  private final FaultSchedule faults;
   private final KeyUses keyUses = new KeyUses(this);
   private final List<VirtualNetwork.Observer> observers = new ArrayList<>();
   private final boolean verbose;
@@ -113,14 +115,15 @@ final class Simulation {
     this.sites = first != null ? first.sites : new ArrayList<>();
     sites.add(this);
     for (int i = 0; i < setup.nodes(); i++) {
-      nodes.add(new SimulatedNode(i, setup, time, network, directory));
+      nodes.add(new SimulatedNode(i, false, setup, network, directory));
       nodes.get(i).meter = meter;
     }
     this.gateways = new SimulatedGateways(this, directory);
+    this.injector = new FaultInjector<>(network, this::allNodes);
     this.clients = new Clients(this);
     this.operator = new Operator(this);
     this.timeline = new FaultTimeline(time, this::hasRecovered);
-    this.faults = new FaultInjector(this, network);
+    this.faults = new FaultSchedule(this, network);
   }
 
   /** For a test that starts the nodes itself, and closes them. */
@@ -305,7 +308,7 @@ final class Simulation {
 
   /** The node, and those that share its machine; a member comes first. */
   List<SimulatedNode> machineOf(SimulatedNode node) {
-    return allNodes().stream().filter(node::sharesMachineWith).toList();
+    return injector.machineOf(node);
   }
 
   /** Adds an observer of the messages between nodes. */

@@ -29,7 +29,7 @@ class UserDistributionTest {
   @BeforeEach
   void start() {
     for (int i = 0; i < 3; i++) {
-      nodes.add(new SimulatedNode(i, SETUP, time, network, directory));
+      nodes.add(new SimulatedNode(i, false, SETUP, network, directory));
     }
     nodes.forEach(SimulatedNode::start);
     heal();
@@ -155,7 +155,7 @@ class UserDistributionTest {
     at(0).expect("ACL SETUSER u on >pw +@all ~*", "+OK").expect("ACL SETUSER default off", "+OK");
     nodes.get(2).close();
     cutOff(2);
-    nodes.set(2, new SimulatedNode(2, SETUP, time, network, directory.resolve("new")));
+    nodes.set(2, new SimulatedNode(2, false, SETUP, network, directory.resolve("new")));
     nodes.get(2).start();
     InlineClient early = at(2).expect("PING", "+PONG").expect("GET k", "-CLUSTERDOWN");
     early.expect("ACL SETUSER planted on nopass +@all ~*", "-CLUSTERDOWN");

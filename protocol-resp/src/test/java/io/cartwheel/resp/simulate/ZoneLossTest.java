@@ -105,7 +105,7 @@ class ZoneLossTest {
   private void loseLastRecordsTo(List<SimulatedNode> zone) {
     List<String> addresses = zone.stream().map(node -> node.address).toList();
     simulation.network.setWeather((from, to, message, drawnNanos) -> {
-      boolean isLost = addresses.contains(to) && FaultInjector.isOfStep(message, "StoreRecord");
+      boolean isLost = addresses.contains(to) && FaultSchedule.isOfStep(message, "StoreRecord");
       return new VirtualNetwork.Passage(isLost ? List.of() : List.of(drawnNanos), false);
     });
     simulation.time.advanceMillis(20);

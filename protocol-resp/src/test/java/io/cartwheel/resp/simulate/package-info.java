@@ -4,7 +4,7 @@
  * clock are fakes. A seed determines the cluster, the faults and the load.
  *
  * <p>To add a workload, implement {@code Workload} and list it in {@code Simulation}. To add a
- * fault, extend {@code Fault} and {@code FaultInjector}. An oracle may accept an anomaly only
+ * fault, extend {@code Fault} and {@code FaultSchedule}. An oracle may accept an anomaly only
  * through an {@code Excuse}, which quotes the manual.
  *
  * <p>Uses the front end through {@code FrontEnd} alone. Start with {@code Simulation}; {@code

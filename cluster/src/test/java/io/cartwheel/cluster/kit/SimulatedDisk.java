@@ -1,4 +1,4 @@
-package io.cartwheel.resp.simulate;
+package io.cartwheel.cluster.kit;
 
 import io.cartwheel.cluster.node.Node;
 import io.cartwheel.storage.Durability;
@@ -9,11 +9,16 @@ import io.cartwheel.storage.WriteBatch;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** An engine that loses its unsynced writes with the power, and whose rows can be cold. */
-final class VolatileDisk implements StorageEngine {
+/**
+ * The disk of a {@link SimulatedMachine}, over any engine. It can stall, be cold, be erased, and
+ * lose its unsynced writes with the power.
+ */
+public class SimulatedDisk implements StorageEngine {
   private record Undo(Table table, byte[] key, byte @Nullable [] before) {}
 
   /** A batch in the log, with what undoes it, the latest change first. */
@@ -24,26 +29,40 @@ final class VolatileDisk implements StorageEngine {
   /** The oldest first. */
   private final List<Logged> unsynced = new ArrayList<>();
 
-  boolean isCold;
-  boolean isStalled;
-  long writtenBytes;
-  int largestBatchBytes;
+  /** Whether all rows have to be read from the disk. */
+  public boolean isCold;
 
-  VolatileDisk(StorageEngine engine) {
+  /** Whether it refuses the writes of callers that do not want to wait. */
+  public boolean isStalled;
+
+  public long writtenBytes;
+  public int largestBatchBytes;
+  private boolean isVolatile;
+
+  public SimulatedDisk(StorageEngine engine) {
     this.engine = engine;
   }
 
+  /** From now on a power loss undoes what was not synced. That costs a read for each change. */
+  public final void makeVolatile() {
+    isVolatile = true;
+  }
+
+  public boolean isVolatile() {
+    return isVolatile;
+  }
+
   /** The sizes of the batches that a power loss can undo, the oldest first. */
-  List<Integer> unsyncedBytes() {
+  public List<Integer> unsyncedBytes() {
     return unsynced.stream().map(Logged::bytes).toList();
   }
 
-  void losePower() {
+  public void losePower() {
     losePowerKeeping(0);
   }
 
   /** So many of the unsynced batches have reached the disk all the same. */
-  void losePowerKeeping(int batches) {
+  public void losePowerKeeping(int batches) {
     for (int i = unsynced.size() - 1; i >= batches; i--) {
       undo(unsynced.get(i).undos);
     }
@@ -63,7 +82,7 @@ final class VolatileDisk implements StorageEngine {
     }
   }
 
-  int count(Table table) {
+  public int count(Table table) {
     int entries = 0;
     try (StorageIterator all = engine.iterate(table, null, null)) {
       while (all.next()) {
@@ -73,7 +92,7 @@ final class VolatileDisk implements StorageEngine {
     return entries;
   }
 
-  void erase() {
+  public void erase() {
     unsynced.clear();
     List<Undo> deletes = new ArrayList<>();
     for (Table table : Node.TABLES) {
@@ -88,17 +107,40 @@ final class VolatileDisk implements StorageEngine {
 
   @Override
   public void write(WriteBatch batch, Durability durability) {
-    ArrayDeque<Undo> undos = new ArrayDeque<>();
-    for (WriteBatch.Operation change : batch.operations()) {
-      undos.push(new Undo(change.table(), change.key(), engine.get(change.table(), change.key())));
-    }
-    unsynced.add(new Logged(batch.end(), undos));
-    writtenBytes += batch.end();
-    largestBatchBytes = Math.max(largestBatchBytes, batch.end());
+    beforeWrite(batch);
     engine.write(batch, durability);
     if (durability == Durability.SYNCED) {
-      sync();
+      onSynced();
     }
+  }
+
+  protected final void beforeWrite(WriteBatch batch) {
+    writtenBytes += batch.end();
+    largestBatchBytes = Math.max(largestBatchBytes, batch.end());
+    if (isVolatile) {
+      ArrayDeque<Undo> undos = new ArrayDeque<>();
+      for (WriteBatch.Operation change : batch.operations()) {
+        undos.push(
+            new Undo(change.table(), change.key(), engine.get(change.table(), change.key())));
+      }
+      unsynced.add(new Logged(batch.end(), undos));
+    }
+  }
+
+  protected final void onSynced() {
+    unsynced.clear();
+  }
+
+  /** A record as a power loss would leave it that takes all that was not synced. */
+  public byte @Nullable [] getSynced(Table table, byte[] key) {
+    for (Logged batch : unsynced) {
+      for (Undo undo : batch.undos) {
+        if (undo.table.equals(table) && Arrays.equals(undo.key, key)) {
+          return undo.before;
+        }
+      }
+    }
+    return engine.get(table, key);
   }
 
   @Override
@@ -111,7 +153,8 @@ final class VolatileDisk implements StorageEngine {
 
   @Override
   public void sync() {
-    unsynced.clear();
+    engine.sync();
+    onSynced();
   }
 
   @Override
@@ -142,6 +185,11 @@ final class VolatileDisk implements StorageEngine {
   @Override
   public long approximateSizeBytes(Table table, byte @Nullable [] from, byte @Nullable [] to) {
     return engine.approximateSizeBytes(table, from, to);
+  }
+
+  @Override
+  public Map<String, Long> gauges() {
+    return engine.gauges();
   }
 
   @Override

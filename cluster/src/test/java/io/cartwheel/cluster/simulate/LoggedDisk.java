@@ -1,6 +1,8 @@
 package io.cartwheel.cluster.simulate;
 
+import io.cartwheel.cluster.kit.FakeEngine;
 import io.cartwheel.cluster.kit.Salvages;
+import io.cartwheel.cluster.kit.SimulatedDisk;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.replica.RowProbe;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
@@ -14,7 +16,6 @@ import io.cartwheel.storage.StorageIterator;
 import io.cartwheel.storage.Table;
 import io.cartwheel.storage.WriteBatch;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
@@ -26,12 +27,11 @@ import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
 
 /**
- * A disk that outlives the processes on it, and knows what of it would survive a crash of the
- * machine: batches that were only buffered are kept in a list until a sync. Each process has an
- * {@link Engine} of its own over it. All that is written also goes through the production's log,
- * see {@link SimulatedLog}.
+ * A disk whose writes the oracles observe, and which all go through the production's log too. That
+ * {@link SimulatedLog} decides what a power loss leaves. Each process has an {@link Engine} of its
+ * own over the disk.
  */
-final class SimulatedDisk {
+final class LoggedDisk extends SimulatedDisk {
   private static final int READ_THREADS = 8;
 
   /** Told of every row before it is stored. */
@@ -63,9 +63,6 @@ final class SimulatedDisk {
     /** Of a hundred reads so many find a row that is not in memory. */
     int coldPercent;
 
-    /** Whether who does not want to wait cannot write. */
-    boolean stalls;
-
     /** Whether the next write fails. */
     boolean fails;
   }
@@ -76,10 +73,7 @@ final class SimulatedDisk {
   private final Fault.Counts counts;
   private final SimulatedLog log;
   final Mood mood = new Mood();
-  private SortedMap<String, TreeMap<byte[], byte[]>> contents = empty();
-
-  /** The state before each batch that has not been synced, oldest first. */
-  private final List<List<Undo>> unsynced = new ArrayList<>();
+  private final FakeEngine tables;
 
   /** What cannot be read; null if the disk is sound. */
   private Damage.Loss damage;
@@ -87,9 +81,19 @@ final class SimulatedDisk {
   /** Set during a salvage, whose writes the observer sees as one loss. */
   private boolean isSalvaging;
 
-  private record Undo(String table, byte[] key, byte[] before) {}
+  LoggedDisk(SimulatedTime time, String engine, Observer observer, Fault.Counts counts) {
+    this(new FakeEngine(), time, engine, observer, counts);
+  }
 
-  SimulatedDisk(SimulatedTime time, String engine, Observer observer, Fault.Counts counts) {
+  private LoggedDisk(
+      FakeEngine tables,
+      SimulatedTime time,
+      String engine,
+      Observer observer,
+      Fault.Counts counts) {
+    super(tables);
+    makeVolatile();
+    this.tables = tables;
     this.time = time;
     this.random = time.newRandom();
     this.observer = observer;
@@ -97,12 +101,15 @@ final class SimulatedDisk {
     this.log = new SimulatedLog(time, engine);
   }
 
-  private static SortedMap<String, TreeMap<byte[], byte[]>> empty() {
-    return new TreeMap<>();
+  /** All tables by their names; no copies. */
+  private SortedMap<String, TreeMap<byte[], byte[]>> contents() {
+    SortedMap<String, TreeMap<byte[], byte[]>> contents = new TreeMap<>();
+    NodeStore.TABLES.forEach(table -> contents.put(table.name(), table(table)));
+    return contents;
   }
 
   private TreeMap<byte[], byte[]> table(Table table) {
-    return contents.computeIfAbsent(table.name(), t -> new TreeMap<>(Arrays::compareUnsigned));
+    return tables.table(table);
   }
 
   /** What is stored, for those who look from outside. They see a split string as one record. */
@@ -130,51 +137,24 @@ final class SimulatedDisk {
 
   /** As a crash would leave it that takes all that was not synced. */
   byte[] syncedRow(Table table, byte[] key) {
-    return joined(table, key, place -> syncedRecord(table, place));
+    return joined(table, key, place -> getSynced(table, place));
   }
 
-  private byte[] syncedRecord(Table table, byte[] key) {
-    for (List<Undo> batch : unsynced) {
-      for (Undo undo : batch) {
-        if (undo.table.equals(table.name()) && Arrays.equals(undo.key, key)) {
-          return undo.before;
-        }
-      }
-    }
-    return record(table, key);
-  }
-
-  /**
-   * The machine crashes: of the batches that were not synced all are gone, or some of the last, as
-   * its log has it.
-   *
-   * @return whether anything is
-   */
-  boolean crash() {
+  /** Of the batches that were not synced all are gone, or some of the last, as its log has it. */
+  @Override
+  public void losePower() {
     Copy before = copy();
-    int kept = log.crash(random.split(), unsynced.size());
-    boolean lost = kept < unsynced.size();
-    for (int i = unsynced.size() - 1; i >= kept; i--) {
-      List<Undo> batch = unsynced.get(i);
-      for (int j = batch.size() - 1; j >= 0; j--) {
-        Undo undo = batch.get(j);
-        TreeMap<byte[], byte[]> table = contents.get(undo.table);
-        if (undo.before == null) {
-          table.remove(undo.key);
-        } else {
-          table.put(undo.key, undo.before);
-        }
-      }
-    }
-    unsynced.clear();
-    if (lost) {
+    int unsynced = unsyncedBytes().size();
+    int kept = log.crash(random.split(), unsynced);
+    losePowerKeeping(kept);
+    if (kept < unsynced) {
       reportLoss(before, Excuse.LOST_TAIL);
+      counts.add(Fault.LOST_TAIL);
     }
-    return lost;
   }
 
   private void reportLoss(Copy before, Excuse how) {
-    observer.onLost(DiskLoss.between(how, time.monotonicNanos(), before.contents, contents));
+    observer.onLost(DiskLoss.between(how, time.monotonicNanos(), before.contents, contents()));
   }
 
   /** Nobody needs it any more. */
@@ -228,37 +208,28 @@ final class SimulatedDisk {
     }
   }
 
-  void lose() {
-    Copy before = copy();
-    damage = null;
-    contents = empty();
-    unsynced.clear();
-    reportLoss(before, Excuse.LOST_DISK);
-    log.replace(contents);
+  @Override
+  public void erase() {
+    restore(new Copy(new TreeMap<>(), time.monotonicNanos()));
   }
 
   /** A copy as somebody might keep in a cupboard. */
   Copy copy() {
-    return new Copy(copyOf(contents), time.monotonicNanos());
+    SortedMap<String, TreeMap<byte[], byte[]>> copy = contents();
+    copy.replaceAll((name, table) -> new TreeMap<>(table));
+    return new Copy(copy, time.monotonicNanos());
   }
 
   void restore(Copy copy) {
     Copy before = copy();
     damage = null;
-    contents = copyOf(copy.contents);
-    unsynced.clear();
+    super.erase();
+    copy.contents.forEach((name, rows) -> table(new Table(name)).putAll(rows));
     reportLoss(before, Excuse.LOST_DISK);
-    log.replace(contents);
+    log.replace(contents());
   }
 
   record Copy(SortedMap<String, TreeMap<byte[], byte[]>> contents, long madeNanos) {}
-
-  private static SortedMap<String, TreeMap<byte[], byte[]>> copyOf(
-      SortedMap<String, TreeMap<byte[], byte[]>> from) {
-    SortedMap<String, TreeMap<byte[], byte[]>> copy = empty();
-    from.forEach((name, table) -> copy.put(name, new TreeMap<>(table)));
-    return copy;
-  }
 
   /**
    * The disk as one process has it open.
@@ -266,7 +237,7 @@ final class SimulatedDisk {
    * @param hold makes the calling loop wait this many nanoseconds
    */
   Engine open(LongConsumer hold) {
-    log.open(contents);
+    log.open(contents());
     return new Engine(hold);
   }
 
@@ -335,7 +306,7 @@ final class SimulatedDisk {
       requireOpen();
       boolean fails = mood.fails && !isSalvaging;
       if (!fails || random.nextBoolean()) {
-        apply(batch.operations());
+        apply(batch);
         log.write(batch.operations(), fails ? Durability.BUFFERED : durability);
       }
       if (fails) {
@@ -345,7 +316,7 @@ final class SimulatedDisk {
         throw new StorageException("input/output error");
       }
       if (durability == Durability.SYNCED) {
-        unsynced.clear();
+        onSynced();
       }
       hold.accept(mood.commitNanos + (durability == Durability.SYNCED ? mood.syncNanos : 0));
     }
@@ -353,7 +324,7 @@ final class SimulatedDisk {
     @Override
     public boolean tryWrite(WriteBatch batch, Durability durability) {
       requireOpen();
-      if (mood.stalls) {
+      if (isStalled) {
         counts.add(Fault.REFUSED_COMMIT);
         return false;
       }
@@ -361,15 +332,16 @@ final class SimulatedDisk {
       return true;
     }
 
-    private void apply(List<WriteBatch.Operation> operations) {
-      List<Undo> undo = new ArrayList<>(operations.size());
+    private void apply(WriteBatch batch) {
+      List<WriteBatch.Operation> operations = batch.operations();
       if (!isSalvaging) {
         observer.onBatch();
       }
       // A salvage leaves strings without their blocks for a moment.
       List<WriteBatch.Operation> observed = isSalvaging ? List.of() : operations;
-      PackedChanges packed = new PackedChanges(SimulatedDisk.this, observed);
+      PackedChanges packed = new PackedChanges(LoggedDisk.this, observed);
       SplitStrings split = new SplitStrings(table(NodeStore.ROWS), observed);
+      beforeWrite(batch);
       for (WriteBatch.Operation operation : operations) {
         byte[] key = operation.key();
         TreeMap<byte[], byte[]> table = table(operation.table());
@@ -377,17 +349,15 @@ final class SimulatedDisk {
         if (!isSalvaging && !packed.hides(operation)) {
           split.report(observer, operation, before, counts);
         }
-        undo.add(new Undo(operation.table().name(), key, before));
         if (operation.value() == null) {
           table.remove(key);
         } else {
           table.put(key, operation.value());
         }
       }
-      unsynced.add(undo);
       if (!isSalvaging) {
         packed.report(observer, counts);
-        OrphanMarks.check(SimulatedDisk.this, operations);
+        OrphanMarks.check(LoggedDisk.this, operations);
         observer.onApplied();
       }
     }
@@ -396,7 +366,7 @@ final class SimulatedDisk {
     public void sync() {
       requireOpen();
       log.sync();
-      unsynced.clear();
+      onSynced();
       hold.accept(mood.syncNanos);
     }
 
@@ -422,7 +392,7 @@ final class SimulatedDisk {
     public void close() {
       if (!closed) {
         log.close();
-        unsynced.clear();
+        onSynced();
         closed = true;
       }
     }

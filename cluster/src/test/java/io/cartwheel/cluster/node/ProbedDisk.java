@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.node;
 
+import io.cartwheel.cluster.kit.SimulatedDisk;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.storage.Durability;
 import io.cartwheel.storage.Rollback;
@@ -8,20 +9,16 @@ import io.cartwheel.storage.StorageIterator;
 import io.cartwheel.storage.Table;
 import io.cartwheel.storage.UnavailableException;
 import io.cartwheel.storage.WriteBatch;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
-/** An engine that takes no writes, from who does not want to wait, while the test says so. */
-final class StallingEngine implements StorageEngine {
+/** A disk that tells a test what is asked of it, and refuses walks if the test says so. */
+final class ProbedDisk extends SimulatedDisk {
   /** False for an engine that lacks the optional seek. */
   boolean canSeek = true;
 
   Runnable onSeek = () -> {};
-
-  private final StorageEngine engine;
-  volatile boolean stalls;
 
   /** Whether a turn has been committed since the last sync. */
   volatile boolean isDirty;
@@ -46,16 +43,13 @@ final class StallingEngine implements StorageEngine {
   /** How often a key has been searched for. */
   final AtomicInteger gets = new AtomicInteger();
 
-  /** Whether all rows are only on the disk. */
-  volatile boolean isCold;
-
   /** How many of the searches for rows might have gone to the disk. */
   final AtomicInteger coldGets = new AtomicInteger();
 
   Rollback rollback;
 
-  StallingEngine(StorageEngine engine) {
-    this.engine = engine;
+  ProbedDisk(StorageEngine engine) {
+    super(engine);
   }
 
   @Override
@@ -65,25 +59,21 @@ final class StallingEngine implements StorageEngine {
 
   @Override
   public boolean tryWrite(WriteBatch batch, Durability durability) {
-    isDirty |= !stalls;
-    boolean isStored = !stalls && engine.tryWrite(batch, durability);
-    if (isStored) {
-      onStored.accept(batch.operations());
-    }
-    return isStored;
+    isDirty |= !isStalled;
+    return super.tryWrite(batch, durability);
   }
 
   @Override
   public byte[] get(Table table, byte[] key) {
     gets.incrementAndGet();
     coldGets.incrementAndGet();
-    return engine.get(table, key);
+    return super.get(table, key);
   }
 
   @Override
   public byte[] getIfWarm(Table table, byte[] key) {
     gets.incrementAndGet();
-    return isCold ? COLD : engine.getIfWarm(table, key);
+    return super.getIfWarm(table, key);
   }
 
   @Override
@@ -91,7 +81,7 @@ final class StallingEngine implements StorageEngine {
     walks.incrementAndGet();
     int rowWalks = table.equals(NodeStore.ROWS) ? 1 : 0;
     openWalks.addAndGet(rowWalks);
-    StorageIterator entries = engine.iterate(table, from, to);
+    StorageIterator entries = super.iterate(table, from, to);
     return new StorageIterator() {
       @Override
       public boolean next() {
@@ -127,13 +117,8 @@ final class StallingEngine implements StorageEngine {
   }
 
   @Override
-  public WriteBatch newBatch() {
-    return engine.newBatch();
-  }
-
-  @Override
   public void write(WriteBatch batch, Durability durability) {
-    engine.write(batch, durability);
+    super.write(batch, durability);
     onStored.accept(batch.operations());
   }
 
@@ -141,21 +126,6 @@ final class StallingEngine implements StorageEngine {
   public void sync() {
     onSync.run();
     isDirty = false;
-    engine.sync();
-  }
-
-  @Override
-  public void checkpoint(Path target) {
-    engine.checkpoint(target);
-  }
-
-  @Override
-  public long approximateSizeBytes(Table table, byte[] from, byte[] to) {
-    return engine.approximateSizeBytes(table, from, to);
-  }
-
-  @Override
-  public void close() {
-    engine.close();
+    super.sync();
   }
 }

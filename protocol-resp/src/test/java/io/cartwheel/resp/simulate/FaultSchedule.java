@@ -1,6 +1,7 @@
 package io.cartwheel.resp.simulate;
 
 import io.cartwheel.cluster.kit.ClockFaults;
+import io.cartwheel.cluster.kit.FaultInjector.Outage;
 import io.cartwheel.cluster.kit.Salvages;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.Stalls;
@@ -17,7 +18,7 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Turns each fault of a run on and off at random times, independently of the others. */
-final class FaultInjector {
+final class FaultSchedule {
   static final int MAX_CLOCK_ERROR_MILLIS = 500;
 
   /** Shorter and longer than each of the timeouts. */
@@ -67,7 +68,7 @@ final class FaultInjector {
   private boolean awaitsCommit;
   private BiPredicate<String, Message> isOfLostStep = (to, message) -> false;
 
-  FaultInjector(Simulation simulation, VirtualNetwork network) {
+  FaultSchedule(Simulation simulation, VirtualNetwork network) {
     this.simulation = simulation;
     this.random = simulation.time.newRandom();
     this.network = network;
@@ -83,15 +84,10 @@ final class FaultInjector {
         .filter(fault -> fault != Fault.MACHINE)
         .forEach(this::beginLater);
     if (simulation.setup.hasWrongClocks()) {
-      List<ClockFaults.Host> hosts =
-          nodes.stream()
-              .map(it ->
-                  new ClockFaults.Host(it.clock, () -> it.isRunning() ? it.process().node() : null))
-              .toList();
       clocks =
           new ClockFaults(
               simulation.time,
-              hosts,
+              List.copyOf(nodes),
               line -> simulation.log(() -> line),
               node ->
                   simulation
@@ -307,7 +303,7 @@ final class FaultInjector {
     latest.hit(group, nodes);
     for (SimulatedNode outside : nodes) {
       if (!group.contains(outside)) {
-        group.forEach(inside -> network.cut(inside.address, outside.address));
+        simulation.injector.cut(group, List.of(outside));
       }
     }
     return this::repairLinks;
@@ -317,7 +313,7 @@ final class FaultInjector {
     SimulatedNode to =
         nodes.get((nodes.indexOf(from) + random.nextInt(1, nodes.size())) % nodes.size());
     simulation.log(() -> from + " cannot send to " + to);
-    network.mute(from.address, to.address);
+    simulation.injector.mute(List.of(from), List.of(to));
     latest.hit(List.of(from), List.of(to));
     return this::repairLinks;
   }
@@ -357,14 +353,13 @@ final class FaultInjector {
   private Runnable kill(List<SimulatedNode> victims) {
     simulation.log(() -> victims + " are killed");
     latest.hit(victims);
-    victims.forEach(SimulatedNode::kill);
-    return () -> victims.forEach(SimulatedNode::start);
+    return simulation.injector.begin(Outage.KILL, victims);
   }
 
   private Runnable pause(SimulatedNode victim) {
     simulation.log(() -> victim + " is paused");
     latest.hit(List.of(victim));
-    return victim.isRunning() ? victim.pause() : () -> {};
+    return simulation.injector.begin(Outage.FREEZE, List.of(victim));
   }
 
   private VirtualNetwork.Passage passage(String from, String to, Message message, long drawnNanos) {

@@ -1,6 +1,9 @@
 package io.cartwheel.cluster.simulate;
 
 import io.cartwheel.cluster.kit.ClockFaults;
+import io.cartwheel.cluster.kit.FaultInjector;
+import io.cartwheel.cluster.kit.FaultInjector.Outage;
+import io.cartwheel.cluster.kit.SimulatedMachine;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.Stalls;
 import io.cartwheel.cluster.kit.VirtualNetwork;
@@ -20,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Lets storms and lulls alternate. In a storm the faults that the plan knows begin and end at
  * random; a lull heals everything, so that what a storm has left behind meets a healthy cluster.
  */
-final class FaultInjector {
+final class Storms {
   /** Looks at once what a fault, or its end, has done. */
   interface Watcher {
     /** A node has been started again. */
@@ -78,6 +81,7 @@ final class FaultInjector {
   private final Fault.Counts counts;
   private final Consumer<String> log;
   private final Watcher watcher;
+  private final FaultInjector<SimulatedMachine<?>> injector;
   private final Weather weather;
   private final LinkFaults links;
   private final StallFaults stalls;
@@ -102,7 +106,7 @@ final class FaultInjector {
   /** How long after its end a storm is felt. */
   private final long feltMillis;
 
-  FaultInjector(
+  Storms(
       Plan plan,
       SimulatedTime time,
       VirtualNetwork network,
@@ -122,7 +126,8 @@ final class FaultInjector {
     this.log = log;
     this.feltMillis = plan.faults().stream().mapToInt(Fault::feltMillis).max().orElse(0);
     this.weather = new Weather(plan, random.split(), calm, counts);
-    this.links = new LinkFaults(random, network, machines, weather, calm, watcher);
+    this.injector = new FaultInjector<>(network, () -> List.copyOf(machines));
+    this.links = new LinkFaults(random, injector, machines, weather, calm, watcher);
     this.stalls =
         new StallFaults(
             plan, random, machines, new Stalls<>(time, random, this::onStall), this::failSoon);
@@ -158,13 +163,12 @@ final class FaultInjector {
   /** Begins with a storm, if the plan has any. */
   void begin() {
     if (plan.clocksAreRight() && ClockFaults.areIn(plan.seed())) {
-      List<ClockFaults.Host> hosts =
-          machines.stream()
-              .map(it -> new ClockFaults.Host(it.clock, () -> it.isRunning() ? it.node : null))
-              .toList();
       clocks =
           new ClockFaults(
-              time, hosts, log, node -> calm.disturb(machines.get(node), feltNanos(Fault.PAUSE)));
+              time,
+              machines,
+              log,
+              node -> calm.disturb(machines.get(node), feltNanos(Fault.PAUSE)));
       // A leap is a pause to its node, and some runs promise that only one node is faulty.
       clocks.begin(
           plan.has(Fault.PAUSE) && !plan.isMild() && plan.victim() == TransactionPlans.ANY_NODE);
@@ -261,12 +265,12 @@ final class FaultInjector {
       machine.disk.mood.commitNanos = 0;
       machine.disk.mood.syncNanos = 200_000;
       machine.disk.mood.fails = false;
-      machine.disk.mood.stalls = false;
+      machine.disk.isStalled = false;
       machine.isDiskLow = false;
       machine.disk.mood.coldPercent = plan.has(Fault.COLD_READ) ? 5 : 0;
       machine.ioDelayNanos = 0;
       machine.stallPercent = 0;
-      machine.thaw();
+      machine.resume();
       if (machine.isRunning() && machine.disk.isDamaged()) {
         // A scrub finds what no read has.
         calm.disturb(machine, 0);
@@ -358,10 +362,10 @@ final class FaultInjector {
         || random.nextInt(SUMMARIES_ONE_IN) > 0) {
       return;
     }
-    long process = machine.process();
+    long process = machine.starts();
     Runnable crash =
         () -> {
-          if (machine.process() == process && machine.isRunning()) {
+          if (machine.starts() == process && machine.isRunning()) {
             log.accept("crash at " + machine + ", as it stops or starts");
             counts.add(Fault.CRASH);
             calm.disturb(machine, 0);
@@ -391,7 +395,7 @@ final class FaultInjector {
     switch (fault) {
       case SPLIT -> links.split();
       case CUT -> links.cutOff(machine);
-      case ONE_WAY -> links.mute(fault, machine, other);
+      case ONE_WAY -> links.mute(machine, other);
       case BRIEF_STALLS, LONG_STALLS -> stalls.strike(machine);
       case SLOW_LINK -> links.slowDown(machine, other);
       case UNMERGED -> links.unmerge(machine, other);
@@ -406,8 +410,8 @@ final class FaultInjector {
         machine.ioDelayNanos = random.nextLong(500, 3_000) * MILLI;
       }
       case STALLED_ENGINE -> {
-        machine.disk.mood.stalls = true;
-        after(lasts, () -> ifIn(ofSeason, () -> machine.disk.mood.stalls = false));
+        machine.disk.isStalled = true;
+        after(lasts, () -> ifIn(ofSeason, () -> machine.disk.isStalled = false));
       }
       case LOW_DISK -> {
         machine.isDiskLow = true;
@@ -428,7 +432,7 @@ final class FaultInjector {
           pauseUntilMissed(machine);
           return;
         }
-        pause(machine, lasts);
+        after(lasts, injector.begin(Outage.FREEZE, injector.machineOf(machine)));
       }
       case CLOCK_JUMP ->
           machine.clock.jumpTo(random.nextLong(-MAX_OFFSET_MILLIS, MAX_OFFSET_MILLIS));
@@ -495,19 +499,7 @@ final class FaultInjector {
   }
 
   private boolean isAnyPaused() {
-    return machines.stream().anyMatch(Machine::isFrozen);
-  }
-
-  private void pause(Machine machine, long millis) {
-    machine.freeze();
-    long process = machine.process();
-    after(
-        millis,
-        () -> {
-          if (machine.process() == process) {
-            machine.thaw();
-          }
-        });
+    return machines.stream().anyMatch(Machine::isPaused);
   }
 
   /** What is done without a process that stands still it is not told before it wakes. */
@@ -515,12 +507,12 @@ final class FaultInjector {
     counts.add(Fault.PAUSE);
     log.accept(Fault.PAUSE.label() + " at " + machine + ", until it is missed");
     calm.begin(Fault.PAUSE, Way.at(machine));
-    machine.freeze();
-    awaitMissed(machine, machine.process());
+    machine.pause();
+    awaitMissed(machine, machine.starts());
   }
 
   private void awaitMissed(Machine machine, long process) {
-    if (machine.process() != process || !machine.isFrozen()) {
+    if (machine.starts() != process || !machine.isPaused()) {
       return;
     }
     if (machines.stream().anyMatch(other -> other != machine && other.sees(machine))) {
@@ -531,8 +523,8 @@ final class FaultInjector {
     after(
         random.nextLong(1, LONGEST_MISSED_MILLIS),
         () -> {
-          if (machine.process() == process && machine.isFrozen()) {
-            machine.thaw();
+          if (machine.starts() == process && machine.isPaused()) {
+            machine.resume();
             calm.end(Fault.PAUSE, 0);
             watcher.onResumed(machine);
           }
@@ -546,7 +538,7 @@ final class FaultInjector {
   private void stop(Fault fault, Machine machine, long lasts) {
     switch (fault) {
       case KILL -> machine.kill();
-      case CRASH -> machine.crash();
+      case CRASH -> machine.losePower();
       case CLEAN_STOP -> machine.stop();
       case LOST_DISK -> {
         machine.kill();
@@ -558,7 +550,7 @@ final class FaultInjector {
           machine.copy = machine.disk.copy();
         }
         if (random.nextBoolean()) {
-          SimulatedDisk.Copy old = machine.copy;
+          LoggedDisk.Copy old = machine.copy;
           machine.kill();
           machine.restore(old);
         } else {
@@ -585,11 +577,11 @@ final class FaultInjector {
   }
 
   private void startLater(Machine machine, long millis) {
-    long process = machine.process();
+    long process = machine.starts();
     after(
         millis,
         () -> {
-          if (machine.process() != process) {
+          if (machine.starts() != process) {
             return;
           }
           if (machine.isRunning()) {
