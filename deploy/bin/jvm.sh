@@ -192,12 +192,30 @@ use_class_archive() { # directory, arguments of cartwheel...
   fi
 }
 
+# In a node's container, a tool would inherit the node's options. With its heap the tool could get the container killed, and
+# with the port of an agent it would not start. System properties stay, because they name proxies and trust stores.
+drop_options_of_node() {
+  local variable word words kept
+  for variable in CARTWHEEL_JAVA_OPTS JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS; do
+    read -r -d '' -a words <<<"${!variable:-}"
+    kept=""
+    for word in ${words[@]+"${words[@]}"}; do
+      [[ $word != -D* || $word = -Dcom.sun.management* || $word = *[\"\']* ]] || kept+=" $word"
+    done
+    if [ -n "$kept" ]; then export "$variable=$kept"; else unset "$variable"; fi
+  done
+}
+
 # Replaces this shell by Cartwheel, on the Java that find_java has found.
 launch() { # path of the launcher, directory for the class archive, default directory of a local cluster, arguments...
   local launcher="$1" cache="$2" local_dir="$3" collector=(-XX:+UseSerialGC) user_flags
   shift 3
   set_java_flags
   use_class_archive "$cache" "$@"
+  if [[ ! ${1:-} =~ ^(server|gateway|local)$ ]]; then
+    [ -z "${CARTWHEEL_NODE_NAME:-}${CARTWHEEL_CLUSTER_SEEDS:-}" ] || drop_options_of_node
+    CARTWHEEL_JAVA_OPTS="${CARTWHEEL_JAVA_OPTS:-} ${CARTWHEEL_CLI_JAVA_OPTS:-}"
+  fi
   read -r -d '' -a user_flags <<<"${CARTWHEEL_JAVA_OPTS:-}"
   if [ "${1:-}" = server ]; then
     choose_collector
@@ -210,8 +228,7 @@ launch() { # path of the launcher, directory for the class archive, default dire
     # They pass over all data, which repays the optimizing compiler.
     user_sets '-Xms' || java_flags+=(-Xmx128m)
   elif [ "${1:-}" = prestop ]; then
-    # The user's options are for the node in the same container. Its heap or an agent's port would make the hook fail, and
-    # Kubernetes would then stop the pod at once.
+    # The hook takes no option at all, because Kubernetes stops the pod at once if the hook fails.
     user_flags=()
     unset CARTWHEEL_JAVA_OPTS JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
     java_flags+=(-XX:TieredStopAtLevel=1 -Xms16m -Xmx64m -XX:-UseTransparentHugePages)

@@ -209,6 +209,33 @@ class LauncherScriptTest {
     assertEquals(1, Files.readAllLines(home.resolve("trials")).size());
   }
 
+  @ParameterizedTest
+  @CsvSource({"doctor, CARTWHEEL_NODE_NAME", "restore, CARTWHEEL_CLUSTER_SEEDS"})
+  void toolBesideANode_takesItsPropertiesButNeitherHeapNorAgents(String tool, String variable)
+      throws Exception {
+    program("java", "printf '%s\\n' 'version \"25\"' \"$@\" $JAVA_TOOL_OPTIONS");
+    List<String> ofNode =
+        List.of("-Xms3g", "-Dcom.sun.management.jmxremote.port=9010", "-javaagent:metrics.jar");
+    Map<String, String> pod =
+        Map.of(
+            variable,
+            "db-0",
+            "CARTWHEEL_JAVA_OPTS",
+            ofNode.get(0) + " -Dhttps.proxyHost=proxy " + ofNode.get(1),
+            "JAVA_TOOL_OPTIONS",
+            ofNode.get(2),
+            "CARTWHEEL_CLI_JAVA_OPTS",
+            "-Xmx200m");
+
+    List<String> ofTool = launch(tool, pod).lines;
+    List<String> ofGateway = launch("gateway", pod).lines;
+
+    assertTrue(ofTool.containsAll(List.of("-Dhttps.proxyHost=proxy", "-Xmx200m")), "" + ofTool);
+    assertEquals(List.of(), ofTool.stream().filter(ofNode::contains).toList());
+    assertTrue(ofGateway.containsAll(ofNode), "" + ofGateway);
+    assertFalse(ofGateway.contains("-Xmx200m"));
+  }
+
   private boolean usesArchive(String command) throws Exception {
     Ended ended = launch(command, Map.of());
     assertTrue(ended.lines.contains(MAIN), ended.toString());

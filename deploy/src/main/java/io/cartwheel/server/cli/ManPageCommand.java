@@ -38,6 +38,9 @@ final class ManPageCommand implements Callable<Integer> {
       .B CARTWHEEL_JAVA_OPTS
       Options for the JVM, such as \\-Xmx4g.
       .TP
+      .B CARTWHEEL_CLI_JAVA_OPTS
+      The same for the tools alone. In a node's container, they ignore the node's heap and agents.
+      .TP
       .BI CARTWHEEL_ SETTING
       A setting of a node, such as CARTWHEEL_RESP_PORT.
       .TP
