@@ -30,3 +30,64 @@ tests:
                 cartwheel ring --wait keyspace set 'default' consistency transactional
                 (for a cache or with linked sites, end it with conflicts newest instead).
       - {alertname: CartwheelUnreadableKeys, eval_time: 70m}
+  # Each rule that spans nodes raises one alert for a cluster in trouble, whatever a second cluster in the same job reports.
+  - interval: 1m
+    input_series:
+      - series: cartwheel_backup_age_seconds{job="cartwheel", ring="shop", instance="a", pod="a", container="cartwheel"}
+        values: 864000x30
+      - series: cartwheel_backup_age_seconds{job="cartwheel", ring="staging", instance="a"}
+        values: 3600x30
+      - series: cartwheel_backup_age_seconds{job="cartwheel", ring="new", instance="a"}
+        values: -1x30
+      - series: cartwheel_import_stalled{job="cartwheel", ring="shop", instance="a", pod="a", container="cartwheel"}
+        values: 1x30
+      - series: cartwheel_import_stalled{job="cartwheel", ring="staging", instance="a"}
+        values: 0x30
+      - series: cartwheel_site_lag_seconds{job="cartwheel", ring="shop", instance="a", pod="a", container="cartwheel"}
+        values: 60x30
+      - series: cartwheel_site_lag_seconds{job="cartwheel", ring="staging", instance="a"}
+        values: 0x30
+      - series: cartwheel_site_purge_blocked_seconds{job="cartwheel", ring="shop", instance="a", pod="a", container="cartwheel"}
+        values: 30000x30
+      - series: cartwheel_site_purge_blocked_seconds{job="cartwheel", ring="staging", instance="a"}
+        values: 0x30
+      - series: cartwheel_settings_differing{job="cartwheel", ring="shop", instance="a", pod="a", container="cartwheel"}
+        values: 1x30
+      - series: cartwheel_settings_differing{job="cartwheel", ring="staging", instance="a"}
+        values: 0x30
+      - series: cartwheel_upgrade_pending{job="cartwheel", ring="shop", instance="a", pod="a", container="cartwheel"}
+        values: 1x30
+      - series: cartwheel_upgrade_pending{job="cartwheel", ring="staging", instance="a"}
+        values: 0x30
+      - series: cartwheel_conflicting_keys{job="cartwheel", ring="shop", instance="a", pod="a", container="cartwheel"}
+        values: 2x30
+      - series: cartwheel_conflicting_keys{job="cartwheel", ring="staging", instance="a"}
+        values: 0x30
+      - series: cartwheel_import_lag_seconds{job="cartwheel", ring="shop", instance="a", pod="a", container="cartwheel"}
+        values: 90x30
+      - series: cartwheel_import_lag_seconds{job="cartwheel", ring="staging", instance="a"}
+        values: 0x30
+      - series: cartwheel_sibling_replies_total{job="cartwheel", ring="shop", instance="a", pod="a", container="cartwheel"}
+        values: 0+1x30
+      - series: cartwheel_sibling_replies_total{job="cartwheel", ring="staging", instance="a"}
+        values: 0x30
+      - series: cartwheel_import_following{job="cartwheel", ring="shop", instance="a", pod="a", container="cartwheel"}
+        values: 1x30
+      - series: cartwheel_import_following{job="cartwheel", ring="staging", instance="a"}
+        values: 1x30
+      - series: cartwheel_backup_age_seconds{job="cartwheel", ring="shop", instance="b", pod="b", container="gateway"}
+        values: -1x30
+    promql_expr_test:
+      - expr: count by (alertname, ring, instance) (ALERTS)
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="CartwheelBackupTooOld", ring="shop"}', value: 1}
+          - {labels: '{alertname="CartwheelNoBackup", ring="new"}', value: 1}
+          - {labels: '{alertname="CartwheelImportStalled", ring="shop"}', value: 1}
+          - {labels: '{alertname="CartwheelSiteLagging", ring="shop"}', value: 1}
+          - {labels: '{alertname="CartwheelSiteBlocksPurge", ring="shop"}', value: 1}
+          - {labels: '{alertname="CartwheelSettingsDiffer", ring="shop"}', value: 1}
+          - {labels: '{alertname="CartwheelUpgradeNotFinalized", ring="shop"}', value: 1}
+          - {labels: '{alertname="CartwheelUnmergedSiblings", ring="shop"}', value: 1}
+          - {labels: '{alertname="CartwheelImportBehind", ring="shop"}', value: 1}
+          - {labels: '{alertname="CartwheelUnreadableKeys", ring="shop"}', value: 1}

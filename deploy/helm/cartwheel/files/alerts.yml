@@ -1,4 +1,5 @@
 # Alert rules for Prometheus. They expect the nodes to be scraped by a job named cartwheel.
+# A rule about a whole cluster drops only the labels of its nodes, so any other label keeps two clusters apart.
 # docs/operating/monitoring.md explains how to load them.
 groups:
   - name: cartwheel-availability
@@ -156,14 +157,14 @@ groups:
     rules:
       - alert: CartwheelBackupTooOld
         # For daily backups that take less than six hours.
-        expr: min by (job) (cartwheel_backup_age_seconds >= 0) > 30 * 3600
+        expr: min without (instance, pod, container) (cartwheel_backup_age_seconds >= 0) > 30 * 3600
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: "The latest complete backup is {{ $value | humanizeDuration }} old"
           description: Read the log of cartwheel-backup.service, or of the CronJob.
       - alert: CartwheelNoBackup
-        expr: max by (job) (cartwheel_backup_age_seconds) < 0
+        expr: max without (instance, pod, container) (cartwheel_backup_age_seconds) < 0
         for: 2d
         labels: {severity: info}
         annotations:
@@ -193,28 +194,28 @@ groups:
           summary: "{{ $labels.instance }} drops hints"
           description: A node has been away too long for hints. Bring it back; anti-entropy repairs it.
       - alert: CartwheelImportStalled
-        expr: max by (job) (cartwheel_import_stalled) > 0
+        expr: max without (instance, pod, container) (cartwheel_import_stalled) > 0
         for: 2m
         labels: {severity: warning}
         annotations:
           summary: The import is stalled, and imported keys do not expire
           description: cartwheel import status says why. If the source is gone for good, stop the import.
       - alert: CartwheelImportBehind
-        expr: max by (job) (cartwheel_import_lag_seconds * cartwheel_import_following) > 60
+        expr: max without (instance, pod, container) (cartwheel_import_lag_seconds * cartwheel_import_following) > 60
         for: 15m
         labels: {severity: warning}
         annotations:
           summary: "The import is {{ $value }} s behind its source"
           description: Let it catch up before you cut over. If the lag grows, reduce the source's writes.
       - alert: CartwheelSiteLagging
-        expr: max by (job) (cartwheel_site_lag_seconds) > 30
+        expr: max without (instance, pod, container) (cartwheel_site_lag_seconds) > 30
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: Another site lacks this site's recent writes
           description: RING SITE STATUS shows which site, and why. Losing this site would lose those writes.
       - alert: CartwheelSiteBlocksPurge
-        expr: max by (job) (cartwheel_site_purge_blocked_seconds) > 21600
+        expr: max without (instance, pod, container) (cartwheel_site_purge_blocked_seconds) > 21600
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -229,14 +230,14 @@ groups:
           description: Fix NTP on that machine. The node needs no restart.
       - alert: CartwheelSettingsDiffer
         # Long enough for a rolling change of a setting.
-        expr: max by (job) (cartwheel_settings_differing) > 0
+        expr: max without (instance, pod, container) (cartwheel_settings_differing) > 0
         for: 30m
         labels: {severity: warning}
         annotations:
           summary: The members differ in a cluster-wide setting
           description: cartwheel doctor and the logs name the setting and the nodes. Give all nodes one value.
       - alert: CartwheelUpgradeNotFinalized
-        expr: max by (job) (cartwheel_upgrade_pending) > 0
+        expr: max without (instance, pod, container) (cartwheel_upgrade_pending) > 0
         for: 3d
         labels: {severity: info}
         annotations:
@@ -245,7 +246,7 @@ groups:
       - alert: CartwheelUnreadableKeys
         # A keyspace's counter appears with its first reply, which increase() alone would miss.
         expr: >-
-          sum by (job, keyspace) (
+          sum without (instance, pod, container) (
             increase(cartwheel_sibling_replies_total[15m]) > 0
             or (cartwheel_sibling_replies_total > 0 unless cartwheel_sibling_replies_total offset 15m))
         labels: {severity: warning}
@@ -258,7 +259,7 @@ groups:
             consistency transactional
             (for a cache or with linked sites, end it with conflicts newest instead).
       - alert: CartwheelUnmergedSiblings
-        expr: sum by (job) (cartwheel_conflicting_keys) > 0
+        expr: sum without (instance, pod, container) (cartwheel_conflicting_keys) > 0
         for: 1h
         labels: {severity: info}
         annotations:

@@ -71,6 +71,7 @@ class PrometheusTest {
             basic_auth: {username: default, password: %s}
             static_configs:
               - targets: %s
+                labels: {ring: shop}
         """
             .formatted(
                 MONITORING.resolve("alerts.yml"),
@@ -129,10 +130,12 @@ class PrometheusTest {
   }
 
   @Test
-  void everyQueryOfTheDashboard_returnsData() throws IOException {
+  void everyQueryOfTheDashboard_returnsData_ofTheChosenClusterAlone() throws IOException {
     String dashboard =
         Files.readString(MONITORING.resolve("dashboard.json"))
             .replace("$job", "cartwheel")
+            .replace("$namespace", "")
+            .replace("$ring", "shop")
             .replace("$instance", ".*")
             .replace("$__rate_interval", "1m");
     List<String> expressions = new ArrayList<>();
@@ -148,6 +151,12 @@ class PrometheusTest {
     assertFalse(expressions.isEmpty());
     for (String expression : expressions) {
       Await.quietly(expression, 30_000, () -> !query(expression).isEmpty());
+      for (String other :
+          List.of(
+              expression.replace("ring=\"shop\"", "ring=\"staging\""),
+              expression.replace("namespace=\"\"", "namespace=\"staging\""))) {
+        assertEquals(List.of(), query(other), "another cluster's panel shows this one");
+      }
     }
   }
 

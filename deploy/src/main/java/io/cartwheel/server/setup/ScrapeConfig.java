@@ -31,8 +31,9 @@ final class ScrapeConfig {
             basic_auth: %s
             static_configs:
               - targets: %s
+                labels: {%s}
         """
-            .formatted(SettingsText.CA_FILE, login(plan), list(encrypted));
+            .formatted(SettingsText.CA_FILE, login(plan), list(encrypted), labels(plan));
     if (plan.isLocal()) {
       return text + localGateways(plan);
     }
@@ -48,9 +49,9 @@ final class ScrapeConfig {
     return """
           # The gateways serve plain HTTP, on loopback only.
           - targets: %s
-            labels: {__scheme__: http}
+            labels: {%s, __scheme__: http}
     """
-        .formatted(list(plain));
+        .formatted(list(plain), labels(plan));
   }
 
   /** The shared certificate names no machine, and only a job can expect another name. */
@@ -64,13 +65,23 @@ final class ScrapeConfig {
         basic_auth: %s
         static_configs:
           - targets: []
-            labels: {job: cartwheel}
+            labels: {%s}
     """
         .formatted(
             PlannedNode.ANY_GATEWAY.httpPort(),
             SettingsText.CA_FILE,
             PlannedNode.ANY_GATEWAY.host(),
-            login(plan));
+            login(plan),
+            labels(plan));
+  }
+
+  /**
+   * The rules expect this job, also where a second cluster's needs another {@code job_name}. Most
+   * clusters keep the default name, so an address tells them apart.
+   */
+  private static String labels(ClusterPlan plan) {
+    return "job: cartwheel, ring: "
+        + quoteString(plan.name() + "@" + plan.members().getFirst().address());
   }
 
   private static String login(ClusterPlan plan) {
