@@ -57,9 +57,11 @@ final class ConfigNames {
   /** Never shown. */
   static final List<String> SECRET =
       List.of(
+          "acl-backup-password",
           "acl-recovery-password",
           "cluster.old-secret",
           "cluster.secret",
+          "http.metrics-password",
           "masterauth",
           "requirepass",
           "sentinel.password",

@@ -71,7 +71,11 @@ final class HttpPort implements AutoCloseable {
       return new HttpPort(health, null);
     }
     Router router =
-        new Router(new AccessPolicy(new HttpUsers(services.acl(), commands), hostNames(settings)));
+        new Router(
+            new AccessPolicy(
+                new HttpUsers(services.acl(), commands),
+                hostNames(settings),
+                settings.text("http.metrics-password")));
     Health.addProbes(router, node.ring().state());
     new MetricsEndpoint(services).addTo(router);
     new Console(resp, node.inspector(), SettingTable.clusterWideNames()).addTo(router);

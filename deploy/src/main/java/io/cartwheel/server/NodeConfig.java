@@ -231,6 +231,7 @@ final class NodeConfig implements ServerConfig {
     return new AclSettings(
         password.length == 0 ? Passwords.ANY : Passwords.of(password),
         recovery.length == 0 ? Passwords.NONE : Passwords.of(recovery),
+        ServicePasswords.of(settings, security.settings()),
         changed
             .getOrDefault("acl-pubsub-default", inherited.text("acl-pubsub-default"))
             .equals("allchannels"),

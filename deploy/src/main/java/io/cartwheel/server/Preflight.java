@@ -27,6 +27,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -86,6 +87,7 @@ final class Preflight {
         new AclSettings(
             password.length == 0 ? Passwords.ANY : Passwords.of(password),
             Passwords.NONE,
+            Map.of(),
             allChannels,
             0,
             null);

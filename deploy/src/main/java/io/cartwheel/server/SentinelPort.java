@@ -75,6 +75,9 @@ final class SentinelPort {
         settings
             .with("requirepass", password)
             .with("acl-recovery-password", "")
+            // No service user logs in here.
+            .with("acl-backup-password", "")
+            .with("cluster.auto-join", "no")
             .with("protected-mode", hasDataPassword ? "no" : settings.text("protected-mode"))
             .with("clients.max-memory", CLIENT_MEMORY);
     SentinelServer server =

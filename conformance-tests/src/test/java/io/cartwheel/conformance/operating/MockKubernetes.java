@@ -13,9 +13,12 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Base64;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.NullMarked;
 
@@ -32,6 +35,8 @@ final class MockKubernetes implements AutoCloseable {
 
   private final HttpsServer server;
   private final ExecutorService threads = Executors.newCachedThreadPool();
+  private final AtomicInteger questions = new AtomicInteger();
+  private volatile String token = "pod-token";
   private volatile Answer answer = new Answer(503, "");
   private volatile Answer namespace = new Answer(200, "{\"metadata\":{\"name\":\"shop\"}}");
   private volatile CountDownLatch together = new CountDownLatch(0);
@@ -79,6 +84,18 @@ final class MockKubernetes implements AutoCloseable {
     answer = new Answer(status, body);
   }
 
+  /** Gives the pods a token that states its expiry. Call it before a hook runs. */
+  void issueToken(Instant expiry) throws IOException {
+    byte[] claims = ("{\"exp\":" + expiry.getEpochSecond() + "}").getBytes(UTF_8);
+    token = "e30." + Base64.getUrlEncoder().withoutPadding().encodeToString(claims) + ".signature";
+    Files.writeString(account.resolve("token"), token);
+  }
+
+  /** How often the scale has been asked for. */
+  int questions() {
+    return questions.get();
+  }
+
   void answerForNamespace(int status, String body) {
     namespace = new Answer(status, body);
   }
@@ -95,9 +112,10 @@ final class MockKubernetes implements AutoCloseable {
       String path = exchange.getRequestURI().getPath();
       boolean isRight =
           (path.equals(PATH) || path.equals(NAMESPACE_PATH))
-              && "Bearer pod-token".equals(exchange.getRequestHeaders().getFirst("Authorization"));
+              && ("Bearer " + token).equals(exchange.getRequestHeaders().getFirst("Authorization"));
       // Not 401 or 404, which a hook takes for permission.
       Answer now = !isRight ? new Answer(400, "") : path.equals(PATH) ? answer : namespace;
+      questions.addAndGet(path.equals(PATH) ? 1 : 0);
       byte[] body = now.body.getBytes(UTF_8);
       exchange.sendResponseHeaders(now.status, body.length == 0 ? -1 : body.length);
       exchange.getResponseBody().write(body);

@@ -11,6 +11,7 @@ import io.cartwheel.conformance.kit.TestNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,8 @@ class PreStopCommandTest {
   private static final int WAIT_MILLIS = 120_000;
   private static final int KEYS = 100;
   private static final String PASSWORD = "open-sesame";
+  private static final String SECRET = "0123456789abcdef".repeat(4);
+  private static final Map<String, String> WITH_SECRET = Map.of("CARTWHEEL_CLUSTER_SECRET", SECRET);
 
   @TempDir Path directory;
   private final List<Hook> hooks = new ArrayList<>();
@@ -92,6 +95,7 @@ class PreStopCommandTest {
             "cartwheel.cluster.auto-join=yes",
             "cartwheel.cluster.partitions=32",
             "cartwheel.keyspaces.default.consistency=transactional",
+            "cartwheel.cluster.secret=" + SECRET,
             "requirepass=" + PASSWORD)
         .withLogin(SocketFactory.getDefault(), PASSWORD)
         .start();
@@ -155,7 +159,7 @@ class PreStopCommandTest {
 
     api.scale(3);
     assertEquals("+OK", node(0).ask("RING", "WEIGHT", "db-1", "2"));
-    List<Hook> leaving = List.of(terminate(3), terminate(4));
+    List<Hook> leaving = List.of(terminate(3, WITH_SECRET), terminate(4));
     for (Hook hook : leaving) {
       hook.awaitWaiting("a change of db-1 is planned");
     }
@@ -234,5 +238,28 @@ class PreStopCommandTest {
 
     api.answerForNamespace(200, "{\"metadata\":{\"deletionTimestamp\":\"2030-01-31T12:00:00Z\"}}");
     withoutTheRight.awaitEnd("the namespace shop is being deleted");
+  }
+
+  @Test
+  void withDefaultOff_andATokenThatExpires_theHookWaitsForTheAbsentMember() throws Exception {
+    startPods(3);
+    node(0).stop();
+    assertEquals("+OK", node(1).ask("ACL", "SETUSER", "default", "off"));
+    api.issueToken(Instant.now());
+    Hook hook = terminate(2, WITH_SECRET);
+    hook.awaitWaiting("db-0 is unreachable");
+
+    api.answer(401, "");
+    int asked = api.questions();
+    Await.until(
+        "the hook is refused repeatedly",
+        WAIT_MILLIS,
+        () -> api.questions() > asked + 2 || !hook.process.isAlive());
+    assertFalse(hook.log().contains("401"), hook.log());
+    node(0).start();
+    hook.awaitEnd("the cluster can do without the node");
+
+    api.issueToken(Instant.now().plusSeconds(3_600));
+    terminate(1, WITH_SECRET).awaitEnd("Kubernetes answers 401");
   }
 }

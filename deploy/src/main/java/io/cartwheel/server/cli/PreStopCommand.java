@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
 
+import io.cartwheel.resp.acl.ServiceUser;
+import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.NodeClient;
 import io.cartwheel.server.kubernetes.ConnectedNode;
 import io.cartwheel.server.kubernetes.HookLog;
@@ -33,8 +35,8 @@ import picocli.CommandLine.Option;
     description = {
       "Wait until a member's pod on Kubernetes may end.",
       "A pod that its StatefulSet no longer wants hands its data over. Any other waits until the"
-          + " cluster can do without it. The password, if any, is read from the environment"
-          + " variable REDISCLI_AUTH."
+          + " cluster can do without it. The hook logs in by CARTWHEEL_CLUSTER_SECRET, or else with"
+          + " the password in the environment variable REDISCLI_AUTH."
     })
 final class PreStopCommand implements Callable<Integer> {
   @Mixin private NodeOptions node = new NodeOptions();
@@ -64,7 +66,7 @@ final class PreStopCommand implements Callable<Integer> {
     PrintStream out = openLog();
     try {
       Pod pod = pod();
-      ScaleApi api = new ScaleApi(apiServer(), account, pod.statefulSet());
+      ScaleApi api = new ScaleApi(apiServer(), account, pod.statefulSet(), InstantSource.system());
       node.pinToOneNode();
       HookLog log = new HookLog(out, InstantSource.system());
       PreStop.Ports ports = new PreStop.Ports(new SystemTimer(), new SplittableRandom(), log);
@@ -93,9 +95,30 @@ final class PreStopCommand implements Callable<Integer> {
   /** For the same reason, a certificate that cannot be read only makes the hook wait. */
   private NodeClient connect() throws IOException {
     try {
-      return node.connect();
+      return logIn();
     } catch (UserError e) {
       throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  /** The hook's own user works whatever has become of {@code default}. */
+  private NodeClient logIn() throws IOException {
+    String secret = variable("CARTWHEEL_CLUSTER_SECRET");
+    if (secret.isEmpty()) {
+      return node.connect();
+    }
+    ServiceUser user = ServiceUser.PRESTOP;
+    try {
+      return NodeClient.connect(
+          node.url(node.address())
+              .withUser(user.userName())
+              .withPassword(user.passwordFrom(secret)));
+    } catch (ErrorReplyException error) {
+      if (!error.code().equals("WRONGPASS")) {
+        throw error;
+      }
+      // The node lacks auto-join, or CONFIG SET has changed its secret.
+      return node.connect();
     }
   }
 

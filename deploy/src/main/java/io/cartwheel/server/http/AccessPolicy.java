@@ -1,8 +1,11 @@
 package io.cartwheel.server.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.cartwheel.resp.acl.Account;
 import io.cartwheel.server.http.Request.Exposure;
 import io.netty.util.NetUtil;
+import java.security.MessageDigest;
 import java.util.Collection;
 import java.util.Locale;
 import java.util.Set;
@@ -13,11 +16,15 @@ import org.jspecify.annotations.Nullable;
 public final class AccessPolicy {
   private final Authenticator authenticator;
   private final Set<String> hostNames;
+  private final byte[] metricsPassword;
 
   /**
    * @param hostNames allowed in the Host header, besides IP addresses and {@code localhost}
+   * @param metricsPassword admits to the routes for monitoring, under any name; empty for none
    */
-  public AccessPolicy(Authenticator authenticator, Collection<String> hostNames) {
+  public AccessPolicy(
+      Authenticator authenticator, Collection<String> hostNames, String metricsPassword) {
+    this.metricsPassword = metricsPassword.getBytes(UTF_8);
     this.authenticator = authenticator;
     this.hostNames = hostNames.stream().map(AccessPolicy::normalized).collect(Collectors.toSet());
   }
@@ -35,7 +42,8 @@ public final class AccessPolicy {
       return Response.text(
           403, "a POST must have the content type application/json, and come from this origin");
     }
-    if (access == Access.MONITORING && request.exposure() == Exposure.LOOPBACK_LISTENER) {
+    if (access == Access.MONITORING
+        && (request.exposure() == Exposure.LOOPBACK_LISTENER || hasMetricsPassword(request))) {
       return admit(request, Account.NODE, false);
     }
     if (access == Access.PAGE && request.credentials() == null) {
@@ -51,6 +59,13 @@ public final class AccessPolicy {
   boolean postpones(Access access) {
     return access != Access.PUBLIC
         && authenticator.usersState() == Authenticator.UsersState.AWAITED;
+  }
+
+  private boolean hasMetricsPassword(Request request) {
+    Credentials credentials = request.credentials();
+    return metricsPassword.length > 0
+        && credentials != null
+        && MessageDigest.isEqual(credentials.password(), metricsPassword);
   }
 
   private @Nullable Response signIn(Request request) {

@@ -22,6 +22,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads the scale of one StatefulSet from the Kubernetes API, as the pod's service account. A
  * client library would weigh more than the server, for these two requests.
+ *
+ * <p>A kubelet does not renew the token of a terminating pod, and some clusters issue it for an
+ * hour. Once it has expired, the last scale that could be read holds. The hook then learns of an
+ * uninstall only when its node loses the quorum.
  */
 public final class ScaleApi {
   private static final int TIMEOUT_MILLIS = 5_000;
@@ -39,6 +44,10 @@ public final class ScaleApi {
   private final Address server;
   private final Path account;
   private final String statefulSet;
+  private final InstantSource clock;
+
+  /** What holds once the token has expired. */
+  private Scale last = new Scale.Unknown("the pod's token expired before it could read the scale");
 
   /** Kept while requests succeed, because connections are reused only with the same factory. */
   private @Nullable SSLSocketFactory tls;
@@ -46,7 +55,8 @@ public final class ScaleApi {
   /**
    * @param account the directory with {@code token}, {@code ca.crt} and {@code namespace}
    */
-  public ScaleApi(Address server, Path account, String statefulSet) {
+  public ScaleApi(Address server, Path account, String statefulSet, InstantSource clock) {
+    this.clock = clock;
     this.server = server;
     this.account = account;
     this.statefulSet = statefulSet;
@@ -59,8 +69,9 @@ public final class ScaleApi {
     try {
       String namespace = firstLine("namespace");
       String path = "/apis/apps/v1/namespaces/%s/statefulsets/%s/scale";
-      Scale scale = answerTo(request(path.formatted(namespace, statefulSet)));
-      return scale instanceof Scale.Wanted && isTerminating(namespace)
+      Token token = new Token(firstLine("token"));
+      Scale scale = answerTo(request(path.formatted(namespace, statefulSet), token), token);
+      return scale instanceof Scale.Wanted && isTerminating(namespace, token)
           ? new Scale.None("the namespace " + namespace + " is being deleted")
           : scale;
     } catch (IOException e) {
@@ -82,8 +93,9 @@ public final class ScaleApi {
    * are gone. Until then the scale is unchanged, so the hooks would wait for each other. An account
    * that may not read its namespace goes by the scale alone.
    */
-  private boolean isTerminating(String namespace) throws IOException, URISyntaxException {
-    HttpsURLConnection request = request("/api/v1/namespaces/" + namespace);
+  private boolean isTerminating(String namespace, Token token)
+      throws IOException, URISyntaxException {
+    HttpsURLConnection request = request("/api/v1/namespaces/" + namespace, token);
     if (request.getResponseCode() != HTTP_OK) {
       request.disconnect();
       return false;
@@ -91,7 +103,8 @@ public final class ScaleApi {
     return body(request).hasPath("metadata.deletionTimestamp");
   }
 
-  private HttpsURLConnection request(String path) throws IOException, URISyntaxException {
+  private HttpsURLConnection request(String path, Token token)
+      throws IOException, URISyntaxException {
     if (tls == null) {
       PemFile authorities = PemFile.read("the CA file", account.resolve("ca.crt").toString());
       tls = ClientTls.of(authorities, null, null);
@@ -103,8 +116,7 @@ public final class ScaleApi {
     request.setConnectTimeout(TIMEOUT_MILLIS);
     request.setReadTimeout(TIMEOUT_MILLIS);
     request.setRequestProperty("Accept", "application/json");
-    // The kubelet replaces the token every hour, and a hook can last for a day.
-    request.setRequestProperty("Authorization", "Bearer " + firstLine("token"));
+    request.setRequestProperty("Authorization", "Bearer " + token.text());
     return request;
   }
 
@@ -112,12 +124,17 @@ public final class ScaleApi {
     return Files.readString(account.resolve(file)).lines().findFirst().orElse("").strip();
   }
 
-  private Scale answerTo(HttpsURLConnection request) throws IOException {
+  private Scale answerTo(HttpsURLConnection request, Token token) throws IOException {
     int status = request.getResponseCode();
     if (status == HTTP_OK) {
-      return parse(body(request));
+      Scale scale = parse(body(request));
+      last = scale instanceof Scale.Wanted ? scale : last;
+      return scale;
     }
     request.disconnect();
+    if (status == HTTP_UNAUTHORIZED && token.mayHaveExpired(clock.instant())) {
+      return last;
+    }
     // An uninstall deletes the account, its role and the StatefulSet, in any order.
     return status == HTTP_UNAUTHORIZED || status == HTTP_FORBIDDEN || status == HTTP_NOT_FOUND
         ? new Scale.None(

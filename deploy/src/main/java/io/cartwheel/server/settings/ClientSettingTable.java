@@ -25,6 +25,9 @@ final class ClientSettingTable {
           secret(
               "acl-recovery-password",
               "password that gives all rights at this node, for an operator who is locked out"),
+          secret(
+              "acl-backup-password",
+              "password of the built-in user cartwheel-backup, who can make backups at this node"),
           choice(
               "acl-pubsub-default",
               "resetchannels",

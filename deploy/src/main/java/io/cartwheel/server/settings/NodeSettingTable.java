@@ -157,6 +157,7 @@ final class NodeSettingTable {
               "http.hosts",
               "",
               "further host names by which the HTTP port may be addressed, separated by commas"),
+          secret("http.metrics-password", "password for /metrics alone, whatever the users are"),
           TlsSettingTable.HTTP,
           choice(
               "log.format",

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class AccessPolicyTest implements Authenticator {
   private static final int ADMITTED = 200;
 
-  private final AccessPolicy policy = new AccessPolicy(this, List.of("Node-1.example"));
+  private final AccessPolicy policy = new AccessPolicy(this, List.of("Node-1.example"), "");
   private String password = "";
 
   private UsersState state = UsersState.KNOWN;

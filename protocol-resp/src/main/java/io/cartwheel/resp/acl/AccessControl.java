@@ -47,7 +47,7 @@ public final class AccessControl {
     this.ports = ports;
     this.catalog = catalog;
     this.settings = settings;
-    this.users = new Users(settings);
+    this.users = new Users(settings, catalog);
     this.store = new UserStore(users, catalog, ports.clock, ports.servesData);
     this.gateway = ports.isGateway ? new GatewayLogins(users, store, settings) : null;
     this.changes = new UserChanges(ports.system, store, this::context, ports.clock, gateway);

@@ -10,13 +10,15 @@ import org.jspecify.annotations.Nullable;
 /** The users that one port of a node knows now. Safe for use by all threads. */
 public final class Users {
   private final Supplier<AclSettings> settings;
+  private final CommandCatalog catalog;
   private final Account defaultAccount = new Account(User.DEFAULT_NAME, User.DEFAULT);
 
   /** Replaced as a whole, never changed. */
   private volatile NavigableMap<String, Account> accounts =
       new TreeMap<>(Map.of(User.DEFAULT_NAME, defaultAccount));
 
-  Users(Supplier<AclSettings> settings) {
+  Users(Supplier<AclSettings> settings, CommandCatalog catalog) {
+    this.catalog = catalog;
     this.settings = settings;
   }
 
@@ -46,6 +48,11 @@ public final class Users {
     AclSettings now = settings.get();
     if (now.recoveryPassword().accept(hash) && name.equals(User.DEFAULT_NAME)) {
       return Account.RECOVERY;
+    }
+    for (Map.Entry<ServiceUser, Passwords> service : now.servicePasswords().entrySet()) {
+      if (service.getValue().accept(hash) && name.equals(service.getKey().userName())) {
+        return service.getKey().newAccount(new RuleContext(catalog, now));
+      }
     }
     Account account = find(name);
     User user = account == null ? User.NOBODY : account.user();

@@ -116,6 +116,7 @@ public class FakeConfig implements ServerConfig {
     return new AclSettings(
         password == null ? Passwords.ANY : passwordsOf(password),
         recoveryPassword == null ? Passwords.NONE : passwordsOf(recoveryPassword),
+        Map.of(),
         false,
         128,
         aclFile);
