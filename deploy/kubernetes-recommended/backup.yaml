@@ -27,10 +27,10 @@ spec:
             # Not the nodes' label, by which the Services and the disruption budget select.
             app.kubernetes.io/name: cartwheel-backup
         spec:
-          restartPolicy: Never
-          serviceAccountName: cartwheel-backup
           # The job needs no Kubernetes API; the token for a cloud role is mounted separately.
           automountServiceAccountToken: false
+          restartPolicy: Never
+          serviceAccountName: cartwheel-backup
           # The variables of the Services would look like settings.
           enableServiceLinks: false
           securityContext:
@@ -40,6 +40,8 @@ spec:
             fsGroup: 10001
             fsGroupChangePolicy: OnRootMismatch
             seccompProfile: {type: RuntimeDefault}
+          nodeSelector:
+            kubernetes.io/os: linux
           volumes:
             - name: tmp
               emptyDir: {}

@@ -58,6 +58,8 @@ spec:
         fsGroup: 10001
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: {type: RuntimeDefault}
+      nodeSelector:
+        kubernetes.io/os: linux
       priorityClassName: system-node-critical
       automountServiceAccountToken: false
       serviceAccountName: default

@@ -33,14 +33,26 @@ config: ""
 javaOptions: ""
 # Further variables of the members, as in a container's "env".
 extraEnv: []
+# Further volumes of the members, and where their containers mount them, as in a pod.
+extraVolumes: []
+extraVolumeMounts: []
 # During an update, a restarted member gets its hints for this long before the next one stops.
 minReadySeconds: 30
 
+# The chart adds kubernetes.io/os: linux, as it does for the gateways.
 nodeSelector: {}
 tolerations: []
 priorityClassName: ""
 podAnnotations: {}
+# For the members and the Jobs.
+podLabels: {}
 clusterDomain: cluster.local
+
+# Each replaces the chart's own in all pods. By default these meet the Pod Security Standard "restricted", as user and group
+# 10001. OpenShift assigns the IDs itself, so there set:
+#   podSecurityContext: {runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}
+podSecurityContext: {}
+containerSecurityContext: {}
 
 auth:
   # A Secret with the clients' password, such as that of a Redis chart. If empty, the Secret NAME has it.
@@ -65,13 +77,19 @@ gateway:
   config: ""
   javaOptions: ""
   extraEnv: []
+  extraVolumes: []
+  extraVolumeMounts: []
   # A cluster supports 100 gateways, so select machines if you have more.
   nodeSelector: {}
   tolerations:
     - operator: Exists
   # With this class, a full machine makes room for the gateway, and a shutdown stops it after the applications.
   priorityClassName: system-node-critical
+  # Whether the chart makes a ResourceQuota for that class, which a namespace's admin may not. If null, it makes one on GKE,
+  # which admits the class only with a quota, and keeps one that the release has.
+  quota: null
   podAnnotations: {}
+  podLabels: {}
 
 # Either of the first two values turns TLS on for the members' ports, for the links between nodes, and for HTTP.
 tls:
@@ -86,7 +104,10 @@ tls:
 
 # These need the Prometheus Operator.
 metrics:
+  # A change restarts the pods one by one, because they get the password for scrapes.
   podMonitor: false
+  # A Secret whose key "password" admits to /metrics alone. If empty, the clients' password does, also with "default" off.
+  existingSecret: ""
   rules: false
   # The labels by which your Prometheus selects both.
   labels: {}
@@ -109,15 +130,19 @@ backup:
   existingSecret: ""
   # A PersistentVolumeClaim, which is mounted at /backups.
   existingClaim: ""
-  # If false, existingSecret must have CARTWHEEL_CLI_USER and REDISCLI_AUTH.
+  # Whether the members have the user cartwheel-backup. If false, existingSecret must have CARTWHEEL_CLI_USER and REDISCLI_AUTH.
   createUser: true
   # For a cloud role in place of keys, such as eks.amazonaws.com/role-arn.
   serviceAccountAnnotations: {}
+  podAnnotations: {}
+  # For example for the private CA of an object store.
+  extraVolumes: []
+  extraVolumeMounts: []
   resources:
     requests: {cpu: 500m, memory: 512Mi}
     limits: {memory: 512Mi}
 
-# Fills a new release from a backup before its gateways start. It uses the Secret, claim, role and resources of "backup".
+# Fills a new release from a backup before its gateways start. It uses the Secret, volumes, role and resources of "backup".
 restore:
   # The backup's place.
   from: ""

@@ -25,6 +25,23 @@
 {{- if and $values.backup.place (not $values.backup.createUser) (not $values.backup.existingSecret) }}
   {{- fail "without backup.createUser, backup.existingSecret must name the user and its password" }}
 {{- end }}
+{{- range $value, $labels := dict "podLabels" $values.podLabels "gateway.podLabels" $values.gateway.podLabels }}
+  {{- range pick ($labels | default dict) "app.kubernetes.io/name" "app.kubernetes.io/instance" | keys | sortAlpha }}
+    {{- fail (printf "%s has %s, by which the chart selects its pods" $value .) }}
+  {{- end }}
+{{- end }}
+{{- range $part := list $values $values.gateway $values.backup }}
+  {{- range $part.extraVolumes }}
+    {{- if has .name (list "data" "tmp" "tls" "settings" "backups") }}
+      {{- fail (printf "extraVolumes has %s, which is the name of one of the chart's volumes" .name) }}
+    {{- end }}
+  {{- end }}
+  {{- range $part.extraVolumeMounts }}
+    {{- if regexMatch "^/var/lib/cartwheel(/|$)" (clean .mountPath) }}
+      {{- fail (printf "extraVolumeMounts has %s, which would hide a member's data" .mountPath) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
 {{- if and $values.restore.id $values.restore.cluster }}
   {{- fail "restore.id and restore.cluster exclude each other" }}
 {{- end }}
@@ -94,6 +111,13 @@
 {{- $tls := list (get $recorded "tls") $record.tls }}
 {{- if and $running $replicas (has "off" $tls) (has "required" $tls) }}
   {{- fail "pods with and without a certificate could not reach each other during this update; first upgrade with the certificate and tls.peers=false, and then to these values" }}
+{{- end }}
+{{- /* An upgrade returns before its pods are replaced, so the record can be ahead of them. */}}
+{{- with get (dict "off" "required" "required" "off") $record.tls }}
+  {{- $behind := get (include "cartwheel.podsByTls" $ | fromJson) . }}
+  {{- if and $running $replicas $behind }}
+    {{- fail (printf "the upgrade to tls.peers=false has yet to replace %s, which could not reach pods with these values; wait with \"kubectl rollout status\" for the members and the gateways" (join ", " $behind)) }}
+  {{- end }}
 {{- end }}
 {{- /* The recorded name is empty once an upgrade has seen the restore's end. Later upgrades then ignore restore.from. */}}
 {{- $mayRestore := or (get $recorded "restore-job") (and .Release.IsUpgrade (hasKey $recorded "restore-job")) }}

@@ -53,6 +53,14 @@ matchExpressions:
 {{- end }}
 {{- end }}
 
+{{- define "cartwheel.metricsPasswordRef" -}}
+{{- with .Values.metrics.existingSecret -}}
+{name: {{ quote . }}, key: password}
+{{- else -}}
+{{ include "cartwheel.passwordRef" . }}
+{{- end }}
+{{- end }}
+
 {{/* Whether applications can fall back to another machine's gateway. Empty if not. */}}
 {{- define "cartwheel.hasFallback" -}}
 {{- if and .Values.gateway.fallback (semverCompare ">=1.34.0-0" .Capabilities.KubeVersion.Version) }}yes{{ end }}

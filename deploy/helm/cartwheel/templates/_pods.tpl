@@ -1,24 +1,30 @@
 {{/*
-The fields that every pod has; they meet the Pod Security Standard "restricted". Takes the root, and the values that place
-the pod.
+The fields that every pod has; by default they meet the Pod Security Standard "restricted". Takes the root, and the values
+that place the pod. The defaults are here, because "helm upgrade --reuse-values" ignores new ones in values.yaml.
 */}}
 {{- define "cartwheel.pod" -}}
 # The variables of the Services would look like settings.
 enableServiceLinks: false
 securityContext:
+  {{- with (first .).Values.podSecurityContext }}
+  {{- toYaml . | nindent 2 }}
+  {{- else }}
   runAsNonRoot: true
   runAsUser: 10001
   runAsGroup: 10001
   fsGroup: 10001
   fsGroupChangePolicy: OnRootMismatch
   seccompProfile: {type: RuntimeDefault}
+  {{- end }}
 {{- with (first .).Values.image.pullSecrets }}
 imagePullSecrets:
   {{- range . }}
   - name: {{ quote . }}
   {{- end }}
 {{- end }}
-{{- range $field := list "priorityClassName" "nodeSelector" "tolerations" }}
+nodeSelector:
+  {{- merge (dict "kubernetes.io/os" "linux") (get (last .) "nodeSelector" | default dict) | toYaml | nindent 2 }}
+{{- range $field := list "priorityClassName" "tolerations" }}
 {{- with get (last $) $field }}
 {{ dict $field . | toYaml }}
 {{- end }}
@@ -32,9 +38,18 @@ image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .
 imagePullPolicy: {{ . }}
 {{- end }}
 securityContext:
+  {{- with .Values.containerSecurityContext }}
+  {{- toYaml . | nindent 2 }}
+  {{- else }}
   allowPrivilegeEscalation: false
   readOnlyRootFilesystem: true
   capabilities: {drop: [ALL]}
+  {{- end }}
+{{- end }}
+
+{{/* Takes the number of spaces and a user's list or map, and goes on with the chart's own. */}}
+{{- define "cartwheel.extra" -}}
+{{- with last . }}{{ toYaml . | nindent (first $) }}{{ end }}
 {{- end }}
 
 {{/* Takes the root and "live" or "ready". */}}
@@ -67,6 +82,11 @@ httpGet: {path: /health/{{ last . }}, port: http{{ if include "cartwheel.tlsSecr
 - name: REDISCLI_AUTH
   valueFrom:
     secretKeyRef: {{ include "cartwheel.passwordRef" . }}
+{{- if .Values.metrics.podMonitor }}
+- name: CARTWHEEL_HTTP_METRICS_PASSWORD
+  valueFrom:
+    secretKeyRef: {{ include "cartwheel.metricsPasswordRef" . }}
+{{- end }}
 {{- if include "cartwheel.tlsSecret" . }}
 - {name: CARTWHEEL_TLS_CERT_FILE, value: /etc/cartwheel-tls/tls.crt}
 - {name: CARTWHEEL_TLS_KEY_FILE, value: /etc/cartwheel-tls/tls.key}
@@ -119,6 +139,12 @@ httpGet: {path: /health/{{ last . }}, port: http{{ if include "cartwheel.tlsSecr
   value: "0.0.0.0 -::"
 - name: CARTWHEEL_CLUSTER_AUTO_JOIN
   value: "yes"
+{{- if .Values.backup.createUser }}
+{{- /* Also without backup.place, so that turning backups on restarts no member. */}}
+- name: CARTWHEEL_ACL_BACKUP_PASSWORD
+  valueFrom:
+    secretKeyRef: {name: {{ include "cartwheel.name" . }}-backup-user, key: password, optional: true}
+{{- end }}
 {{- if include "cartwheel.tlsSecret" . }}
 {{ include "cartwheel.tlsPortEnv" . }}
 - {name: CARTWHEEL_CLI_HOST, value: $(CARTWHEEL_NODE_NAME).$(PODS_DOMAIN)}

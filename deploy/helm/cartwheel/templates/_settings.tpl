@@ -78,6 +78,26 @@ rendered without access to the cluster.
 {{- toJson $recorded }}
 {{- end }}
 
+{{/* The names of the nodes' present pods, as JSON, by the words that the record has for TLS between nodes. */}}
+{{- define "cartwheel.podsByTls" -}}
+{{- $pods := dict }}
+{{- range lookup "v1" "Pod" .Release.Namespace "" | dig "items" list }}
+  {{- $labels := dig "metadata" "labels" dict . }}
+  {{- $isNode := has (get $labels "app.kubernetes.io/name") (list "cartwheel" "cartwheel-gateway") }}
+  {{- $hasEnded := has (dig "status" "phase" "" .) (list "Succeeded" "Failed") }}
+  {{- if and $isNode (eq (get $labels "app.kubernetes.io/instance") $.Release.Name) (not $hasEnded) }}
+    {{- $tls := "off" }}
+    {{- range .spec.containers }}
+      {{- range .env }}
+        {{- if eq .name "CARTWHEEL_TLS_CLUSTER" }}{{ $tls = eq .value "yes" | ternary "required" "optional" }}{{ end }}
+      {{- end }}
+    {{- end }}
+    {{- $_ := set $pods $tls (append (get $pods $tls | default list) .metadata.name) }}
+  {{- end }}
+{{- end }}
+{{- toJson $pods }}
+{{- end }}
+
 {{/* The StatefulSet's replicas before this change; 0 if there is none. */}}
 {{- define "cartwheel.runningMembers" -}}
 {{ lookup "apps/v1" "StatefulSet" .Release.Namespace (include "cartwheel.name" .) | dig "spec" "replicas" 0 }}

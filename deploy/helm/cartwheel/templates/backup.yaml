@@ -31,31 +31,13 @@ spec:
       activeDeadlineSeconds: 82800
       template:
         metadata:
-          labels:
-            # Not the nodes' label, by which the Services and the disruption budget select.
-            {{- include "cartwheel.selector" (list . "cartwheel-backup") | nindent 12 }}
+          {{- include "cartwheel.toolMetadata" (list . "cartwheel-backup") | nindent 10 }}
         spec:
+          # The job needs no Kubernetes API; the token for a cloud role is mounted separately.
+          automountServiceAccountToken: false
           {{- include "cartwheel.toolPod" . | nindent 10 }}
           # So the prune runs only after a complete backup.
           initContainers:
-            {{- if $backup.createUser }}
-            # Before each backup, because a restore can bring back a user of this name with another password.
-            - name: user
-              command:
-                - sh
-                - -c
-                - >-
-                  printf '>%s' "$BACKUP_PASSWORD" | {{ include "cartwheel.redisCli" . }} -x
-                  ACL SETUSER cartwheel-backup reset on +snapshot '+ring|nodes' +info +ping '%R~*'
-              env:
-                - name: REDISCLI_AUTH
-                  valueFrom:
-                    secretKeyRef: {{ include "cartwheel.passwordRef" . }}
-                - name: BACKUP_PASSWORD
-                  valueFrom:
-                    secretKeyRef: {name: {{ $name }}-backup-user, key: password}
-              {{- include "cartwheel.toolContainer" . | nindent 14 }}
-            {{- end }}
             - name: create
               args: [backup, create, {{ $place }}, {{ include "cartwheel.toolOptions" . }}, --wait, "300"]
               {{- if $backup.createUser }}

@@ -18,6 +18,7 @@ spec:
     metadata:
       labels:
         {{- $selector | nindent 8 }}
+        {{- include "cartwheel.extra" (list 8 $gateway.podLabels) }}
       annotations:
         # The Cluster Autoscaler would otherwise evict the gateway together with its applications.
         cluster-autoscaler.kubernetes.io/enable-ds-eviction: "false"
@@ -59,9 +60,7 @@ spec:
             - {name: http, containerPort: 8379}
           env:
             {{- include "cartwheel.gatewayEnv" . | nindent 12 }}
-            {{- with $gateway.extraEnv }}
-            {{- toYaml . | nindent 12 }}
-            {{- end }}
+            {{- include "cartwheel.extra" (list 12 $gateway.extraEnv) }}
           # The heap is half of the memory limit. There is no CPU limit, because throttling could end the gateway's lease.
           resources:
             {{- toYaml $gateway.resources | nindent 12 }}
@@ -87,10 +86,12 @@ spec:
           volumeMounts:
             - {name: settings, mountPath: /etc/cartwheel, readOnly: true}
             {{- include "cartwheel.mounts" . | nindent 12 }}
+            {{- include "cartwheel.extra" (list 12 $gateway.extraVolumeMounts) }}
       volumes:
         - name: settings
           configMap: {name: {{ $name }}}
         {{- include "cartwheel.volumes" . | nindent 8 }}
+        {{- include "cartwheel.extra" (list 8 $gateway.extraVolumes) }}
 {{- range list $name .Values.service.name | compact }}
 ---
 # An application reaches the gateway on its own machine, so no other machine's failure breaks its connections.
@@ -112,7 +113,12 @@ spec:
   ports:
     - {name: resp, port: 6379, targetPort: resp}
 {{- end }}
-{{- if hasPrefix "system-" ($gateway.priorityClassName | default "") }}
+{{- /* A namespace's admin may not write a quota, so there is none unless the cluster is known to need it, or has it. */}}
+{{- $hasQuota := $gateway.quota }}
+{{- if kindIs "invalid" $hasQuota }}
+{{- $hasQuota = or (contains "-gke" .Capabilities.KubeVersion.Version) (lookup "v1" "ResourceQuota" .Release.Namespace $name) }}
+{{- end }}
+{{- if and $hasQuota (hasPrefix "system-" ($gateway.priorityClassName | default "")) }}
 ---
 # Some clusters, such as GKE's, admit the gateways' priority class only in a namespace that has a quota for it.
 apiVersion: v1

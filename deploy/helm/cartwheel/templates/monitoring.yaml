@@ -23,7 +23,7 @@ spec:
     - port: http
       basicAuth:
         username: {name: {{ $name }}-metrics, key: username}
-        password: {{ include "cartwheel.passwordRef" . }}
+        password: {{ include "cartwheel.metricsPasswordRef" . }}
       {{- with include "cartwheel.tlsSecret" . }}
       scheme: https
       tlsConfig:
@@ -35,6 +35,8 @@ spec:
       relabelings:
         # The alert rules and the dashboard expect this job.
         - {action: replace, targetLabel: job, replacement: cartwheel}
+        # Tells the releases of a namespace apart.
+        - {action: replace, targetLabel: ring, replacement: {{ $name }}}
         - {action: replace, targetLabel: instance, sourceLabels: [__meta_kubernetes_pod_name]}
 {{- end }}
 {{- if $metrics.rules }}

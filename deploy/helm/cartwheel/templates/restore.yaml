@@ -1,5 +1,6 @@
 {{- with include "cartwheel.restoreJob" . }}
-{{- $gateway := print (include "cartwheel.name" $) "-gateway" -}}
+{{- $name := include "cartwheel.name" $ }}
+{{- $gateway := print $name "-gateway" -}}
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -8,11 +9,26 @@ metadata:
 spec:
   backoffLimit: 6
   template:
-    metadata:
-      labels:
-        {{- include "cartwheel.selector" (list $ "cartwheel-restore") | nindent 8 }}
-    spec:
-      {{- include "cartwheel.restorePod" $ | nindent 6 }}
+    {{- include "cartwheel.restorePod" $ | nindent 4 }}
+---
+# The Job marks the claims that it has filled.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  {{- include "cartwheel.metadata" (list $ "cartwheel-restore" "-restore") | nindent 2 }}
+rules:
+  - apiGroups: [""]
+    resources: [persistentvolumeclaims]
+    resourceNames: {{ include "cartwheel.markedClaims" $ }}
+    verbs: [get, patch]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  {{- include "cartwheel.metadata" (list $ "cartwheel-restore" "-restore") | nindent 2 }}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }}-restore}
+subjects:
+  - {kind: ServiceAccount, name: {{ $name }}-backup}
 {{- if $.Values.gateway.enabled }}
 ---
 # The gateways read the Job's status before they start.

@@ -3,8 +3,8 @@ A Job generates the Secrets, because a template's random values would change eac
 it, and a new cluster secret locks out every restarted pod. For the same reason, only an installation makes the cluster's Secret.
 */}}
 {{- $name := include "cartwheel.name" . }}
-{{- $hasBackupUser := and .Values.backup.place .Values.backup.createUser }}
-{{- if and .Values.auth.generate (or (include "cartwheel.installs" .) $hasBackupUser) }}
+{{- $needsBackupUser := and .Values.backup.createUser (not (lookup "v1" "Secret" .Release.Namespace (print $name "-backup-user"))) }}
+{{- if and .Values.auth.generate (or (include "cartwheel.installs" .) $needsBackupUser) }}
 {{- $metadata := include "cartwheel.metadata" (list . "cartwheel-secrets" "-secrets") }}
 {{- $hook := dict "helm.sh/hook" "pre-install,pre-upgrade" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" -}}
 apiVersion: v1
@@ -47,6 +47,7 @@ spec:
     metadata:
       labels:
         {{- include "cartwheel.selector" (list . "cartwheel-secrets") | nindent 8 }}
+        {{- include "cartwheel.extra" (list 8 .Values.podLabels) }}
     spec:
       restartPolicy: Never
       serviceAccountName: {{ $name }}-secrets
@@ -77,7 +78,7 @@ spec:
               {{- if include "cartwheel.installs" . }}
               create {{ $name }} cluster-secret password
               {{- end }}
-              {{- if $hasBackupUser }}
+              {{- if $needsBackupUser }}
               create {{ $name }}-backup-user password
               {{- end }}
           resources:

@@ -20,6 +20,7 @@ spec:
     metadata:
       labels:
         {{- $selector | nindent 8 }}
+        {{- include "cartwheel.extra" (list 8 .Values.podLabels) }}
       {{- if or .Values.config .Values.podAnnotations }}
       annotations:
         checksum/config: {{ .Values.config | default "" | sha256sum | quote }}
@@ -62,9 +63,7 @@ spec:
             - {name: peer, containerPort: 16379}
           env:
             {{- include "cartwheel.memberEnv" . | nindent 12 }}
-            {{- with .Values.extraEnv }}
-            {{- toYaml . | nindent 12 }}
-            {{- end }}
+            {{- include "cartwheel.extra" (list 12 .Values.extraEnv) }}
           # The heap is half of the memory limit. There is no CPU limit, because throttling looks like a failed node.
           resources:
             {{- toYaml .Values.resources | nindent 12 }}
@@ -97,12 +96,14 @@ spec:
             {{- if .Values.config }}
             - {name: settings, mountPath: /etc/cartwheel, readOnly: true}
             {{- end }}
+            {{- include "cartwheel.extra" (list 12 .Values.extraVolumeMounts) }}
       volumes:
         {{- include "cartwheel.volumes" . | nindent 8 }}
         {{- if .Values.config }}
         - name: settings
           configMap: {name: {{ $name }}}
         {{- end }}
+        {{- include "cartwheel.extra" (list 8 .Values.extraVolumes) }}
   volumeClaimTemplates:
     - metadata:
         name: data

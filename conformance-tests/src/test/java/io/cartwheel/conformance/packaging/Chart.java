@@ -25,6 +25,16 @@ final class Chart {
       return objects.stream().filter(object -> object.text("kind").equals(kind)).toList();
     }
 
+    /** The templates of all pods. */
+    List<Manifest> pods() {
+      List<Manifest> pods = new ArrayList<>();
+      for (String kind : List.of("StatefulSet", "DaemonSet", "Job")) {
+        all(kind).forEach(object -> pods.add(object.at("spec.template")));
+      }
+      all("CronJob").forEach(job -> pods.add(job.at("spec.jobTemplate.spec.template")));
+      return pods;
+    }
+
     /** The one object of a kind whose name begins with the release's, and goes on as given. */
     Manifest get(String kind, String suffixPattern) {
       List<Manifest> found =

@@ -94,7 +94,7 @@ class ChartTest {
     for (Manifest object : release.objects()) {
       validate(object);
     }
-    for (Manifest pod : pods(release)) {
+    for (Manifest pod : release.pods()) {
       assertIsWhole(release, pod);
     }
     for (Manifest service : release.all("Service")) {
@@ -220,6 +220,9 @@ class ChartTest {
           backup: {keep: 0}                                 | /backup/keep
           tls: {clients: true}                              | needs a certificate
           tls: {existingSecret: a, issuerRef: {name: b}}    | exclude each other
+          podLabels: {app.kubernetes.io/name: a}            | selects its pods
+          extraVolumes: [{name: data}]                      | one of the chart's volumes
+          extraVolumeMounts: [{name: a, mountPath: /var/lib/cartwheel/data}] | would hide
           service: {name: shop-cartwheel}                   | it is for a second name
           """)
   void wrongValues_areRefusedWithTheReason(String values, String reason) throws Exception {
@@ -291,17 +294,10 @@ class ChartTest {
     }
   }
 
-  private static List<Manifest> pods(Release release) {
-    List<Manifest> pods = new ArrayList<>();
-    for (String kind : List.of("StatefulSet", "DaemonSet", "Job")) {
-      release.all(kind).forEach(object -> pods.add(object.at("spec.template")));
-    }
-    release.all("CronJob").forEach(job -> pods.add(job.at("spec.jobTemplate.spec.template")));
-    return pods;
-  }
-
   private static long selectedBy(Release release, Manifest selector) {
-    return pods(release).stream().filter(pod -> pod.at("metadata.labels").equals(selector)).count();
+    return release.pods().stream()
+        .filter(pod -> pod.at("metadata.labels").equals(selector))
+        .count();
   }
 
   /** The pod's account and volumes exist, its variables are texts, and its scripts parse. */

@@ -9,6 +9,7 @@ import com.google.gson.JsonParser;
 import io.cartwheel.conformance.packaging.Chart.Release;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -24,6 +25,9 @@ class ChartUpgradeTest {
   private static final Manifest CLAIM =
       Manifest.parse(
               "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data-shop-cartwheel-0}}")
+          .get(0);
+  private static final Manifest BACKUP_USER =
+      Manifest.parse("{apiVersion: v1, kind: Secret, metadata: {name: shop-cartwheel-backup-user}}")
           .get(0);
 
   private final FakeKubernetes kubernetes = new FakeKubernetes();
@@ -150,6 +154,31 @@ class ChartUpgradeTest {
   }
 
   @Test
+  void theSecondStepOfTls_waitsForEveryPodOfTheFirst() throws Exception {
+    String required = "tls: {existingSecret: mine}";
+    String optional = "tls: {existingSecret: mine, peers: false}";
+    startPods(apply(""), "StatefulSet", "DaemonSet");
+    Release first = apply(optional, UPGRADE);
+
+    refuses(required, "has yet to replace");
+    startPods(first, "StatefulSet");
+    refuses(required, "has yet to replace daemonset-0,");
+    startPods(first, "DaemonSet");
+    startPods(apply(required, UPGRADE), "StatefulSet");
+
+    apply(optional, UPGRADE);
+    refuses("", "has yet to replace statefulset-0,");
+  }
+
+  @Test
+  void aQuotaThatTheReleaseHas_stays() throws Exception {
+    apply("gateway: {quota: true}");
+
+    assertEquals(1, apply("", UPGRADE).all("ResourceQuota").size());
+    assertEquals(List.of(), apply("gateway: {quota: false}", UPGRADE).all("ResourceQuota"));
+  }
+
+  @Test
   void anUpgrade_neverMakesTheClustersSecret() throws Exception {
     String backups = "backup: {place: s3://backups/shop}";
     assertTrue(apply(backups).get("Job", "-secrets").toString().contains("cluster-secret"));
@@ -168,6 +197,7 @@ class ChartUpgradeTest {
     assertTrue(gatewayPod(corrected).toString().contains("/jobs/" + job.text("metadata.name")));
 
     putWithStatus(job, "{succeeded: 1}");
+    kubernetes.put(BACKUP_USER);
     for (int upgrade = 0; upgrade < 2; upgrade++) {
       Release later = apply(RESTORE, UPGRADE);
       assertEquals(List.of(), later.all("Job"));
@@ -210,6 +240,21 @@ class ChartUpgradeTest {
     assertTrue(notes.contains("shop-cartwheel-gateway.shop.svc.cluster.local:6379. "), notes);
     assertTrue(notes.contains("secret redis -o go-template='{{index .data \"redis-pass"), notes);
     assertTrue(notes.contains("tls.clients=true"), notes);
+  }
+
+  /** Replaces the one pod of each of some workloads by one from its present template. */
+  private void startPods(Release release, String... kinds) {
+    for (String kind : kinds) {
+      Manifest pod =
+          Manifest.parse(release.get(kind, ".*").at("spec.template").tree().toString()).get(0);
+      pod.tree().getAsJsonObject().addProperty("apiVersion", "v1");
+      pod.tree().getAsJsonObject().addProperty("kind", "Pod");
+      pod.at("metadata")
+          .tree()
+          .getAsJsonObject()
+          .addProperty("name", kind.toLowerCase(Locale.ROOT) + "-0");
+      kubernetes.put(pod);
+    }
   }
 
   private static Manifest gatewayPod(Release release) {

@@ -16,14 +16,23 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.NullMarked;
 
-/** As much of an API server as a dry run of Helm needs: discovery, and reads of single objects. */
+/**
+ * As much of an API server as a dry run of Helm needs: discovery, and reads of objects and lists of
+ * pods.
+ */
 @NullMarked
 final class FakeKubernetes implements AutoCloseable {
   private static final Map<String, List<String>> KINDS =
       Map.of(
           "v1",
           List.of(
-              "ConfigMap", "PersistentVolumeClaim", "ResourceQuota", "Service", "ServiceAccount"),
+              "ConfigMap",
+              "PersistentVolumeClaim",
+              "Pod",
+              "ResourceQuota",
+              "Secret",
+              "Service",
+              "ServiceAccount"),
           "apps/v1",
           List.of("DaemonSet", "StatefulSet"),
           "batch/v1",
@@ -102,9 +111,17 @@ final class FakeKubernetes implements AutoCloseable {
             .formatted(server.getAddress().getPort()));
   }
 
+  private String pods(String path) {
+    return answers.entrySet().stream()
+        .filter(answer -> answer.getKey().startsWith(path + "/"))
+        .map(Map.Entry::getValue)
+        .collect(joining(",", "{\"apiVersion\":\"v1\",\"kind\":\"PodList\",\"items\":[", "]}"));
+  }
+
   private void answer(HttpExchange exchange) throws IOException {
     try (exchange) {
-      String found = answers.get(exchange.getRequestURI().getPath());
+      String path = exchange.getRequestURI().getPath();
+      String found = path.endsWith("/pods") ? pods(path) : answers.get(path);
       if (found == null) {
         exchange.sendResponseHeaders(404, -1);
       } else {
