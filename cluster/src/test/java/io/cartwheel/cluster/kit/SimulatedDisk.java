@@ -39,6 +39,9 @@ public class SimulatedDisk implements StorageEngine {
   public int largestBatchBytes;
   private boolean isVolatile;
 
+  /** Tells its machine, also if a test cuts the power of the disk alone. */
+  Runnable onPowerLoss = () -> {};
+
   public SimulatedDisk(StorageEngine engine) {
     this.engine = engine;
   }
@@ -63,6 +66,7 @@ public class SimulatedDisk implements StorageEngine {
 
   /** So many of the unsynced batches have reached the disk all the same. */
   public void losePowerKeeping(int batches) {
+    onPowerLoss.run();
     for (int i = unsynced.size() - 1; i >= batches; i--) {
       undo(unsynced.get(i).undos);
     }

@@ -153,6 +153,7 @@ public abstract class SimulatedMachine<D extends SimulatedDisk> {
     clock.beforeStart();
     starts++;
     hasProcess = true;
+    disk.onPowerLoss = () -> network.powerLosses.merge(machineName(), 1, Integer::sum);
     isPaused = false;
     loops = Stream.generate(this::newLoop).limit(shards).toList();
     control = newLoop();
@@ -222,7 +223,12 @@ public abstract class SimulatedMachine<D extends SimulatedDisk> {
         respAddress,
         address + "1",
         Member.TlsAddresses.NONE,
-        MachineIdentity.of(machine));
+        MachineIdentity.of(bootId()));
+  }
+
+  /** As in Linux: the same for all processes of a machine, until that loses its power. */
+  private String bootId() {
+    return machineName() + "#" + network.powerLosses.getOrDefault(machineName(), 0);
   }
 
   protected static NodeSettings.Peering peering(List<String> seeds, boolean autoJoins) {

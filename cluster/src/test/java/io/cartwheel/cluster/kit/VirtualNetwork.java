@@ -82,6 +82,9 @@ public final class VirtualNetwork {
   /** Processes that are gone without a word, by address. */
   final SortedMap<String, VirtualLinks> vanished = new TreeMap<>();
 
+  /** By the name of the machine, which several nodes can share. */
+  final SortedMap<String, Integer> powerLosses = new TreeMap<>();
+
   final SortedMap<String, VirtualLinks> listening = new TreeMap<>();
   private final Set<String> cut = new TreeSet<>();
   final Set<String> muted = new TreeSet<>();
