@@ -160,7 +160,9 @@ public abstract class SimulatedMachine<D extends SimulatedDisk> {
   }
 
   protected FakeEventLoop newLoop() {
-    return time.newLoop();
+    FakeEventLoop loop = time.newLoop();
+    loop.setRate(clock.rate());
+    return loop;
   }
 
   /** Threads for the disk, whose tasks take a few milliseconds, and end with the process. */

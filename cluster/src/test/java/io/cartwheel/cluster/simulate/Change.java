@@ -8,6 +8,8 @@ enum Change {
   CACHES,
   /** See {@link Upgrader}. */
   UPGRADES,
+  /** See {@link GatewayPlans}. */
+  GATEWAYS,
   /** See {@link LastingPhase}. */
   LASTING_FAULT
 }

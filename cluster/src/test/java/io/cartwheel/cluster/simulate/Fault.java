@@ -117,6 +117,14 @@ enum Fault {
   DROPPED,
   /** A dead row that hides something goes. */
   REAPED,
+  /** Several machines lose their power at once. */
+  CRASH_MANY,
+  /** All machines lose their power at once. */
+  CRASH_ALL,
+  /** A gateway is killed, or loses its power. */
+  GATEWAY_DIED,
+  /** A gateway has acknowledged a request. */
+  GATEWAY_SERVED,
   /** A node gets the new build. */
   UPGRADED,
   /** A node gets the old build again. */
@@ -129,6 +137,11 @@ enum Fault {
   /** Whether only runs with {@link Change#UPGRADES} reach it. */
   boolean isOfUpgrades() {
     return compareTo(UPGRADED) >= 0;
+  }
+
+  /** Whether only runs with {@link Change#GATEWAYS} draw or reach it. */
+  boolean isOfGateways() {
+    return compareTo(CRASH_MANY) >= 0 && !isOfUpgrades();
   }
 
   /** How long after its end it still has effects: until what it has held up or lost has come. */

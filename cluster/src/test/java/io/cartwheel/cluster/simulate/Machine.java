@@ -18,6 +18,7 @@ import io.cartwheel.cluster.node.NodeProbe;
 import io.cartwheel.cluster.node.NodeSettings;
 import io.cartwheel.cluster.replica.RowProbe;
 import io.cartwheel.cluster.request.Update;
+import io.cartwheel.cluster.ring.ClientSettings;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.threshold.ClusterThreshold;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -95,6 +97,9 @@ final class Machine extends SimulatedMachine<LoggedDisk> {
 
   /** Of its latest process. */
   VersionRange build;
+
+  /** Null if none runs on this machine. */
+  Gateway gateway;
 
   /** How its process decides on updates. */
   SimulatedUpdates updates;
@@ -212,8 +217,7 @@ final class Machine extends SimulatedMachine<LoggedDisk> {
 
   @Override
   protected FakeEventLoop newLoop() {
-    FakeEventLoop loop = time.newLoop();
-    loop.setRate(clock.rate());
+    FakeEventLoop loop = super.newLoop();
     loop.setOnFailure(this::onLoopFailed);
     return loop;
   }
@@ -240,7 +244,7 @@ final class Machine extends SimulatedMachine<LoggedDisk> {
             around.oracle, new Decision.Place(index, starts()), () -> NodeProbe.hybridMillis(node));
     createNode(
         new Program(
-            settings(),
+            settings(self(), configurations++),
             new Build(build, version -> true),
             ClusterThreshold.STANDARD,
             null,
@@ -253,6 +257,10 @@ final class Machine extends SimulatedMachine<LoggedDisk> {
       new SwapOracle(this, shard, loops.get(shard), around).start();
     }
     started.start();
+    if (around.plan.gateways() > 0) {
+      // A member's front end would do this, and a gateway waits for it.
+      started.ring().offerToGateways(new ClientSettings(new TreeMap<>(), new byte[0]));
+    }
     if (starts() > 1) {
       started.ring().scrub();
     }
@@ -301,19 +309,20 @@ final class Machine extends SimulatedMachine<LoggedDisk> {
             SHORT_STEP_DELAY_MILLIS);
   }
 
-  private NodeSettings settings() {
+  /** For its node or its gateway; blocks and packs differ from one start to the next. */
+  NodeSettings settings(NodeSettings.Self self, int start) {
     return new NodeSettings(
         "simulated",
         around.plan.partitions(),
         around.plan.keyspaces(),
-        self(),
+        self,
         peering(seeds, false),
         timeouts(),
         around
             .plan
             .limits()
-            .withBlocks(SplitStrings.layout(around.plan.seed(), index, configurations))
-            .withPacking(PackedChanges.limits(around.plan.seed(), index, configurations++)),
+            .withBlocks(SplitStrings.layout(around.plan.seed(), index, start))
+            .withPacking(PackedChanges.limits(around.plan.seed(), index, start)),
         repair());
   }
 

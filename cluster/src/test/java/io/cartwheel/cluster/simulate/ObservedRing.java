@@ -82,6 +82,7 @@ final class ObservedRing {
         && (known == null || known.of(partitionOf(key), copies).include(new NodeName("n" + node)));
   }
 
+  /** The index of a node's machine, which a gateway shares with a member. */
   static int number(NodeName name) {
     return Integer.parseInt(name.value().substring(1));
   }

@@ -18,6 +18,7 @@ import java.util.SplittableRandom;
  *
  * @param nodes that form the ring
  * @param spares further machines, whose nodes come and go
+ * @param gateways so many of the first machines have one
  * @param faults those that occur; none in a calm run
  * @param intensity 1 to 3; how often
  * @param reapFloorMillis so small in some runs that tombstones are reaped in them
@@ -32,6 +33,7 @@ record Plan(
     long seed,
     int nodes,
     int spares,
+    int gateways,
     int shards,
     int partitions,
     int steps,
@@ -203,7 +205,9 @@ record Plan(
             Fault.LONG_STALLS,
             Fault.STALLED_ENGINE,
             Fault.LOW_DISK,
-            Fault.DAMAGED_FILE);
+            Fault.DAMAGED_FILE,
+            Fault.CRASH_MANY,
+            Fault.CRASH_ALL);
     all.addAll(DRAWN);
     return all;
   }
@@ -317,6 +321,7 @@ record Plan(
         seed,
         size,
         spares,
+        0,
         1 + random.nextInt(2),
         8,
         given.steps == 0 ? Math.min(steps, steps * LARGE / size) : given.steps,
@@ -428,6 +433,7 @@ record Plan(
         seed,
         nodes,
         spares,
+        gateways,
         shards,
         partitions,
         steps,

@@ -54,6 +54,11 @@ final class Remains {
         throw new Violation("all is quiet, but " + machine + " has left: " + left);
       }
     }
+    for (Gateway gateway : run.gateways()) {
+      if (gateway.leftovers() != null) {
+        throw new Violation("all is quiet, but " + gateway + " has left: " + gateway.leftovers());
+      }
+    }
   }
 
   /** A fence shares the table of the records, and outlives its attempt on purpose. */

@@ -58,6 +58,7 @@ final class Run implements Disks {
   private final VirtualNetwork network;
   private final Fault.Counts counts = new Fault.Counts();
   private final List<Machine> machines = new ArrayList<>();
+  private final List<Gateway> gateways = new ArrayList<>();
   private final VirtualNetwork.Observer observer;
   private final ObservedRing ring;
   private final Calm calm;
@@ -166,10 +167,7 @@ final class Run implements Disks {
               }
             },
             counts);
-    return new Machine(
-        index,
-        seeds,
-        disk,
+    Machine.Surroundings around =
         new Machine.Surroundings(
             plan,
             time,
@@ -179,7 +177,13 @@ final class Run implements Disks {
                 ? place -> transactions
                 : plan.counters() ? place -> counters : elements::decoder,
             () -> faults.onDiskFailed(machines.get(index)),
-            counts));
+            counts);
+    Machine machine = new Machine(index, seeds, disk, around);
+    if (index < plan.gateways()) {
+      machine.gateway = new Gateway(machine, around, transactions);
+      gateways.add(machine.gateway);
+    }
+    return machine;
   }
 
   /**
@@ -251,6 +255,8 @@ final class Run implements Disks {
     machines.subList(0, plan.nodes()).forEach(Machine::start);
     await(ring::allSeeEachOther, "formation");
     ring.observeAll();
+    gateways.forEach(Gateway::start);
+    awaitLeases();
     CacheWorkload cache = new CacheWorkload(this, time);
     if (changes.contains(Change.CACHES)) {
       cache.begin();
@@ -277,6 +283,7 @@ final class Run implements Disks {
     faults.end();
     await(() -> ring.members().stream().allMatch(Machine::takesRequests), "restart of all");
     await(ring::allSeeEachOther, "connections between all after healing");
+    awaitLeases();
     awaitInSteps(
         ring::haveMovesEnded,
         () ->
@@ -325,6 +332,10 @@ final class Run implements Disks {
     }
   }
 
+  private void awaitLeases() {
+    await(() -> gateways.stream().allMatch(Gateway::takesRequests), "leases of all gateways");
+  }
+
   private void runLastingPhase() {
     if (ring.members().size() >= LastingLoad.COPIES) {
       // The workload's oracles have judged, and know nothing of the keys that follow.
@@ -338,12 +349,15 @@ final class Run implements Disks {
   private Upgrader upgrader() {
     Upgrader upgrader = new Upgrader(this, time, counts, log);
     network.observe((from, to, message, arrives) -> {
-      upgrader
-          .oracle()
-          .onSent(
-              machines.get(ObservedRing.number(from)),
-              machines.get(ObservedRing.number(to)),
-              arrives);
+      // Gateways always run this build.
+      if (!Gateway.isOne(from) && !Gateway.isOne(to)) {
+        upgrader
+            .oracle()
+            .onSent(
+                machines.get(ObservedRing.number(from)),
+                machines.get(ObservedRing.number(to)),
+                arrives);
+      }
       observer.onSent(from, to, message, arrives);
     });
     return upgrader;
@@ -360,8 +374,9 @@ final class Run implements Disks {
     time.runUntil(
         () ->
             machines.stream()
-                .filter(Machine::isRunning)
-                .allMatch(machine -> machine.leftovers() == null),
+                    .filter(Machine::isRunning)
+                    .allMatch(machine -> machine.leftovers() == null)
+                && gateways.stream().allMatch(gateway -> gateway.leftovers() == null),
         LIMIT_MILLIS);
   }
 
@@ -394,6 +409,14 @@ final class Run implements Disks {
 
   List<Machine> machines() {
     return machines;
+  }
+
+  List<Gateway> gateways() {
+    return gateways;
+  }
+
+  Fault.Counts counts() {
+    return counts;
   }
 
   ObservedRing ring() {

@@ -59,11 +59,7 @@ record Seeds(
 
   /** Runs a seed, perhaps again; differing traces are a failure. */
   Report one(long seed) {
-    // An operator's restarts and changes would be failures beside the one that stalls allow for.
-    Plan.Given chosen =
-        Set.of(Change.LASTING_FAULT).containsAll(changes) ? StallPlans.adjust(seed, given) : given;
-    Plan drawn = Plan.draw(seed, chosen);
-    Plan plan = TransactionPlans.covers(seed, chosen) ? TransactionPlans.of(drawn, chosen) : drawn;
+    Plan plan = changes.contains(Change.GATEWAYS) ? GatewayPlans.draw(seed, given) : draw(seed);
     // Each upgrade is a restart, which the oracles must expect.
     plan = changes.contains(Change.UPGRADES) ? plan.with(Fault.KILL) : plan;
     Report once = Run.of(plan, changes, engine, log);
@@ -79,6 +75,14 @@ record Seeds(
             "a second run of the seed leaves the trace %016x, not %016x",
             again.trace(), once.trace());
     return once.failed(once.passed() ? failure : once.failure() + "; " + failure);
+  }
+
+  private Plan draw(long seed) {
+    // An operator's restarts and changes would be failures beside the one that stalls allow for.
+    Plan.Given chosen =
+        Set.of(Change.LASTING_FAULT).containsAll(changes) ? StallPlans.adjust(seed, given) : given;
+    Plan drawn = Plan.draw(seed, chosen);
+    return TransactionPlans.covers(seed, chosen) ? TransactionPlans.of(drawn, chosen) : drawn;
   }
 
   /** Nodes that fail say so, which is what they are here for. */

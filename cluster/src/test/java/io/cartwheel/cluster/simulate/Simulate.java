@@ -97,6 +97,13 @@ public final class Simulate {
   private boolean transactions;
 
   @Option(
+      names = "--gateways",
+      description =
+          "transactional keys, gateways on the members' machines, and power losses of one, several"
+              + " and all machines; fsync is everysec for even seeds, and always for odd ones")
+  private boolean gateways;
+
+  @Option(
       names = "--keyspaces",
       description = "n, r and w change, and keyspaces come and go, besides the faults")
   private boolean keyspaces;
@@ -185,6 +192,16 @@ public final class Simulate {
     }
     if (caches && (keyspaces || upgrades)) {
       throw new IllegalArgumentException("--caches goes without --keyspaces and --upgrades");
+    }
+    if (gateways && (keyspaces || caches || collections)) {
+      throw new IllegalArgumentException(
+          "--gateways goes without --keyspaces, --caches and --collections");
+    }
+    if (gateways && nodes != 0) {
+      requireWithin("--nodes", nodes, GatewayPlans.MIN_NODES, MAX_NODES);
+    }
+    if (!gateways && faults.stream().anyMatch(Fault::isOfGateways)) {
+      throw new IllegalArgumentException("crash-many and crash-all go with --gateways only");
     }
     if (records && !runsMutants) {
       throw new IllegalArgumentException("--record goes with mutants only");
@@ -285,6 +302,7 @@ public final class Simulate {
               case LASTING_FAULT -> lasting;
               case CACHES -> caches;
               case UPGRADES -> upgrades;
+              case GATEWAYS -> gateways;
             })
         .collect(Collectors.toCollection(() -> EnumSet.noneOf(Change.class)));
   }
@@ -297,6 +315,7 @@ public final class Simulate {
         + (moves ? " --moves" : "")
         + (keyspaces ? " --keyspaces" : "")
         + (upgrades ? " --upgrades" : "")
+        + (gateways ? " --gateways" : "")
         + (caches ? " --caches" : "")
         + (lasting ? " --lasting" : "")
         + (collections ? " --collections" : "")

@@ -96,8 +96,30 @@ class SimulationTest {
       boolean isTooRare =
           fault == Fault.EXECUTED_LATE || (fault == Fault.REMOVED && !Tier.isRelease());
       assertTrue(
-          reached.of(fault) > 0 || isTooRare || fault.isOfUpgrades(),
+          reached.of(fault) > 0 || isTooRare || fault.isOfUpgrades() || fault.isOfGateways(),
           fault.label() + " was never reached");
+    }
+  }
+
+  /** Eight seeds in a row have each scope of faults with each {@code fsync}. */
+  @Test
+  @Tag("slow")
+  void gatewaysAndPowerLosses_keepAllPromises() throws InterruptedException {
+    Fault.Counts reached = new Fault.Counts();
+    new Seeds(Plan.Given.NOTHING, Backing.IN_MEMORY, false, Run.SILENT, Set.of(Change.GATEWAYS))
+        .run(
+            FIRST,
+            FIRST + Tier.size(16, 120, 504) - 1,
+            report -> {
+              assertNull(
+                  report.failure(),
+                  "repeat by deploy/bin/simulate --gateways --seed " + report.plan().seed());
+              reached.addAll(report.counts());
+              return true;
+            });
+    for (Fault fault : Fault.values()) {
+      boolean isDue = fault.isOfGateways() || fault == Fault.CRASH || fault == Fault.LOST_TAIL;
+      assertTrue(reached.of(fault) > 0 || !isDue, fault.label() + " was never reached");
     }
   }
 

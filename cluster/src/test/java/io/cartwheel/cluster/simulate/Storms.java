@@ -14,9 +14,11 @@ import io.cartwheel.cluster.message.TransactionMessages;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +56,9 @@ final class Storms {
   private static final long LONGEST_MISSED_MILLIS = 200;
 
   private static final long LOOK_MILLIS = 2;
+
+  /** After a power loss, some machines serve before others are back. */
+  private static final long MAX_BOOT_MILLIS = 1_500;
 
   /** Two clocks are never further apart than a node believes another. */
   private static final long MAX_OFFSET_MILLIS = 25_000;
@@ -126,7 +131,7 @@ final class Storms {
     this.log = log;
     this.feltMillis = plan.faults().stream().mapToInt(Fault::feltMillis).max().orElse(0);
     this.weather = new Weather(plan, random.split(), calm, counts);
-    this.injector = new FaultInjector<>(network, () -> List.copyOf(machines));
+    this.injector = new FaultInjector<>(network, this::nodes);
     this.links = new LinkFaults(random, injector, machines, weather, calm, watcher);
     this.stalls =
         new StallFaults(
@@ -144,6 +149,15 @@ final class Storms {
         lasting.add(fault);
       }
     }
+  }
+
+  /** The members, and then the gateways. */
+  private List<SimulatedMachine<?>> nodes() {
+    return Stream.<SimulatedMachine<?>>concat(machines.stream(), gateways()).toList();
+  }
+
+  private Stream<Gateway> gateways() {
+    return machines.stream().map(machine -> machine.gateway).filter(Objects::nonNull);
   }
 
   /** Machines start with the clocks that they have. */
@@ -280,6 +294,8 @@ final class Storms {
         start(machine);
       }
     }
+    gateways().forEach(Gateway::resume);
+    gateways().filter(gateway -> !gateway.isRunning()).forEach(Gateway::start);
   }
 
   private void next(int ofSeason) {
@@ -432,13 +448,24 @@ final class Storms {
           pauseUntilMissed(machine);
           return;
         }
-        after(lasts, injector.begin(Outage.FREEZE, injector.machineOf(machine)));
+        after(lasts, injector.begin(Outage.FREEZE, someProcessesOf(machine)));
       }
       case CLOCK_JUMP ->
           machine.clock.jumpTo(random.nextLong(-MAX_OFFSET_MILLIS, MAX_OFFSET_MILLIS));
       case MOVED -> {
         if (!administrator.act(machine)) {
           return;
+        }
+      }
+      case CRASH_MANY, CRASH_ALL -> {
+        for (Machine one : machines) {
+          if (fault == Fault.CRASH_ALL
+              || one == machine
+              || one == other
+              || random.nextInt(4) == 0) {
+            calm.disturb(one, 0);
+            stop(Fault.CRASH, one, lasts + random.nextLong(MAX_BOOT_MILLIS));
+          }
         }
       }
       case KILL, CRASH, LOST_DISK, OLD_COPY, CLEAN_STOP -> {
@@ -536,9 +563,19 @@ final class Storms {
   }
 
   private void stop(Fault fault, Machine machine, long lasts) {
+    List<SimulatedMachine<?>> victims =
+        switch (fault) {
+          case KILL -> someProcessesOf(machine);
+          case CRASH -> injector.machineOf(machine);
+          default -> List.of(machine);
+        };
+    if (victims.stream().anyMatch(node -> node instanceof Gateway && node.isRunning())) {
+      counts.add(Fault.GATEWAY_DIED);
+    }
+    log.accept(victims + " go down");
     switch (fault) {
-      case KILL -> machine.kill();
-      case CRASH -> machine.losePower();
+      case KILL -> injector.begin(Outage.KILL, victims);
+      case CRASH -> injector.begin(Outage.POWER_LOSS, victims);
       case CLEAN_STOP -> machine.stop();
       case LOST_DISK -> {
         machine.kill();
@@ -558,7 +595,15 @@ final class Storms {
         }
       }
     }
-    startLater(machine, lasts);
+    victims.forEach(node -> startLater(node, lasts));
+  }
+
+  /** On a machine with a gateway, half of the faults strike both processes, and the rest one. */
+  private List<SimulatedMachine<?>> someProcessesOf(Machine machine) {
+    List<SimulatedMachine<?>> all = injector.machineOf(machine);
+    return all.size() == 1 || random.nextBoolean()
+        ? all
+        : List.of(all.get(random.nextInt(all.size())));
   }
 
   /** An operator kills a process, and starts the next one after a while. */
@@ -576,7 +621,7 @@ final class Storms {
     startLater(machine, random.nextLong(100, 1_000));
   }
 
-  private void startLater(Machine machine, long millis) {
+  private void startLater(SimulatedMachine<?> machine, long millis) {
     long process = machine.starts();
     after(
         millis,
@@ -586,8 +631,11 @@ final class Storms {
           }
           if (machine.isRunning()) {
             startLater(machine, 100);
+          } else if (machine instanceof Machine member) {
+            start(member);
           } else {
-            start(machine);
+            log.accept(machine + " starts");
+            machine.start();
           }
         });
   }

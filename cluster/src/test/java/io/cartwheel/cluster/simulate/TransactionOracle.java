@@ -15,7 +15,7 @@ import java.util.TreeSet;
  * <p>Under any faults a transaction is in all its logs or in none, and no acknowledged number or
  * job is missing. While at most one node is faulty, the dependencies between transactions and reads
  * have no cycle, real-time order included. Stalls do not count as faults. Without faults, and for
- * the transactional keys of a run with long stalls, that holds for plain writes too.
+ * the transactional keys of a run with long stalls or gateways, that holds for plain writes too.
  */
 final class TransactionOracle {
   final List<LoggedRequest> requests = new ArrayList<>();
@@ -124,7 +124,11 @@ final class TransactionOracle {
   /** A reader comes after a write that it has seen, and before one that it has not. */
   private void addDependencies(LoggedRequest reader, LoggedRequest writer, BitSet[] before) {
     // While a key has two coordinators, a plain write can be concurrent with any other.
-    boolean isOrdered = writer.isTransaction || plan.isUntroubled() || plan.has(Fault.LONG_STALLS);
+    boolean isOrdered =
+        writer.isTransaction
+            || plan.isUntroubled()
+            || plan.has(Fault.LONG_STALLS)
+            || plan.gateways() > 0;
     for (String log : writer.logs) {
       BitSet seen = reader.seen.get(log);
       if (seen == null || (!reader.isTransaction && reader.outcome != Request.Outcome.OK)) {

@@ -77,6 +77,7 @@ final class TransactionPlans {
         drawn.seed(),
         drawn.nodes(),
         spares,
+        0,
         drawn.shards(),
         drawn.partitions(),
         given.steps() == 0 ? STEPS : given.steps(),

@@ -4,6 +4,7 @@ import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Elements;
+import io.cartwheel.cluster.kit.SimulatedMachine;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.TestLists;
 import io.cartwheel.cluster.kit.TestLists.Step;
@@ -63,8 +64,13 @@ final class TransactionWorkload implements Update.Decoder {
     this.random = new SplittableRandom(run.plan().seed() ^ 0xb5c0_fbcf_ec4d_3b2fL);
   }
 
+  /** Most clients of a machine ask its gateway, if it has one. */
+  SimulatedMachine<?> nodeOn(Machine machine) {
+    return machine.gateway != null && random.nextInt(4) > 0 ? machine.gateway : machine;
+  }
+
   /** Sends a few requests, to this node and others; {@code next} runs when the first has ended. */
-  void one(Machine at, Runnable next) {
+  void one(SimulatedMachine<?> at, Runnable next) {
     ask(at, next);
     burst(random.nextInt(3), 5 * MILLI);
   }
@@ -72,7 +78,7 @@ final class TransactionWorkload implements Update.Decoder {
   /** So many requests at any nodes, within this time. */
   void burst(int requests, long nanos) {
     for (int i = 0; i < requests; i++) {
-      Machine at = any(run.machines());
+      SimulatedMachine<?> at = nodeOn(any(run.machines()));
       time.after(
           random.nextLong(nanos),
           () -> {
@@ -92,7 +98,7 @@ final class TransactionWorkload implements Update.Decoder {
     return of.get(random.nextInt(of.size()));
   }
 
-  private void ask(Machine at, Runnable next) {
+  private void ask(SimulatedMachine<?> at, Runnable then) {
     int die = random.nextInt(10);
     List<String> logs = new ArrayList<>();
     // With many keys, nearly every transaction would wait for some stalled coordinator.
@@ -112,7 +118,14 @@ final class TransactionWorkload implements Update.Decoder {
             logs,
             die < 5 || die == 6);
     oracle.requests.add(request);
-    run.oracle().log(request::toString);
+    run.oracle().log(() -> request + " is sent to " + at);
+    Runnable next =
+        () -> {
+          if (at instanceof Gateway && request.outcome == Request.Outcome.OK) {
+            run.counts().add(Fault.GATEWAY_SERVED);
+          }
+          then.run();
+        };
     if (request.isTransaction) {
       transact(at, request, result -> onAnswered(request, result, next));
     } else {
@@ -121,7 +134,7 @@ final class TransactionWorkload implements Update.Decoder {
     whenOrphaned(at, at.starts(), request, next);
   }
 
-  private void askPlainly(Machine at, LoggedRequest request, Runnable next) {
+  private void askPlainly(SimulatedMachine<?> at, LoggedRequest request, Runnable next) {
     Coordinator coordinator = at.node.coordinator();
     String log = request.logs.get(0);
     Consumer<Result<byte[]>> done =
@@ -150,7 +163,8 @@ final class TransactionWorkload implements Update.Decoder {
     }
   }
 
-  private void transact(Machine at, LoggedRequest request, Consumer<Result<List<String>>> done) {
+  private void transact(
+      SimulatedMachine<?> at, LoggedRequest request, Consumer<Result<List<String>>> done) {
     List<Step> steps = new ArrayList<>();
     if (random.nextBoolean()) {
       steps.add(visit(request, request.logs));
@@ -198,7 +212,7 @@ final class TransactionWorkload implements Update.Decoder {
    * Runs a task as another thread of a process would: not while that is paused, and never once it
    * is gone.
    */
-  private void after(long nanos, Machine at, long process, Runnable task) {
+  private void after(long nanos, SimulatedMachine<?> at, long process, Runnable task) {
     if (!at.isRunning() || at.starts() != process) {
       return;
     }
@@ -350,7 +364,8 @@ final class TransactionWorkload implements Update.Decoder {
     next.run();
   }
 
-  private void whenOrphaned(Machine at, long process, LoggedRequest request, Runnable next) {
+  private void whenOrphaned(
+      SimulatedMachine<?> at, long process, LoggedRequest request, Runnable next) {
     if (request.outcome != Request.Outcome.PENDING) {
       return;
     }

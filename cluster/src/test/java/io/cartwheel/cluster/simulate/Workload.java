@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.simulate;
 
+import io.cartwheel.cluster.kit.SimulatedMachine;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -110,10 +111,13 @@ final class Workload {
     // Some clients do not think.
     long thinkNanos = random.nextInt(3) == 0 ? 0 : random.nextLong(thinkMillis() * MILLI);
     Runnable next = () -> time.after(thinkNanos, () -> step(home));
-    if (!at.takesRequests()) {
+    SimulatedMachine<?> asked = transactions.nodeOn(at);
+    if (!asked.takesRequests()) {
+      // Otherwise one power loss of all machines would use up all steps.
+      stepsLeft += plan.gateways() > 0 ? 1 : 0;
       time.after(50 * MILLI, () -> step(home));
     } else if (plan.transactions()) {
-      transactions.one(at, next);
+      transactions.one(asked, next);
     } else if (plan.counters()) {
       counters.one(at, next);
     } else if (plan.collections()) {
