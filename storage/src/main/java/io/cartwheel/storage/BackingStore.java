@@ -69,6 +69,21 @@ public interface BackingStore extends AutoCloseable {
    */
   void checkpoint(Path target);
 
+  /** Whether the store has {@link #pin}. Never changes; false by default. */
+  default boolean canPin() {
+    return false;
+  }
+
+  /**
+   * Fixes the present entries of all tables, without waiting for the disk. Unlike an iterator, a
+   * pin costs no heap, and on the disk only what changes, so it may last for days.
+   *
+   * @throws UnavailableException if that cannot be done right now
+   */
+  default Pin pin() {
+    throw new UnsupportedOperationException("this engine cannot pin its entries");
+  }
+
   /** About how many bytes the range takes, without reading it; bounds as in {@link #iterate}. */
   long approximateSizeBytes(Table table, byte @Nullable [] from, byte @Nullable [] to);
 

@@ -152,7 +152,7 @@ final class Flusher implements AutoCloseable {
     } finally {
       loader = null;
     }
-    long firstNeededSegment = pending.onFlushed(leaving);
+    long firstNeededSegment = pending.onFlushed(leaving, engine);
     try {
       log.trim(firstNeededSegment);
     } catch (NoSpaceException e) {

@@ -5,6 +5,7 @@ import io.cartwheel.storage.Compaction;
 import io.cartwheel.storage.DiskUsage;
 import io.cartwheel.storage.Durability;
 import io.cartwheel.storage.Gate;
+import io.cartwheel.storage.Pin;
 import io.cartwheel.storage.Rollback;
 import io.cartwheel.storage.StorageEngine;
 import io.cartwheel.storage.StorageException;
@@ -276,6 +277,27 @@ public final class LoggedEngine implements StorageEngine {
     enter();
     try {
       flusher.handOverAll(() -> engine.checkpoint(target));
+    } finally {
+      gate.leave();
+    }
+  }
+
+  @Override
+  public boolean canPin() {
+    return engine.canPin();
+  }
+
+  /**
+   * Refuses while the buffer has two generations, which is unlikely just after a {@link #flush}.
+   */
+  @Override
+  public Pin pin() {
+    if (!canPin()) {
+      return StorageEngine.super.pin();
+    }
+    enter();
+    try {
+      return pending.pin(engine);
     } finally {
       gate.leave();
     }

@@ -1,9 +1,12 @@
 package io.cartwheel.storage.log;
 
 import io.cartwheel.storage.BackingStore;
+import io.cartwheel.storage.DiskFullException;
+import io.cartwheel.storage.Pin;
 import io.cartwheel.storage.StorageException;
 import io.cartwheel.storage.StorageIterator;
 import io.cartwheel.storage.Table;
+import io.cartwheel.storage.UnavailableException;
 import io.cartwheel.storage.WriteBatch;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -43,6 +46,9 @@ final class PendingRows {
 
   /** While a flushed generation becomes the spare, a new one would be the third on the heap. */
   private boolean sparing;
+
+  /** The pins of the moment at which the leaving generation ended. */
+  private final List<DeferredPin> pins = new ArrayList<>();
 
   private volatile @Nullable Throwable broken;
 
@@ -217,17 +223,45 @@ final class PendingRows {
     }
   }
 
+  /**
+   * As {@link BackingStore#pin}. It ends the generation, so that the engine passes through the
+   * present state.
+   */
+  Pin pin(BackingStore engine) {
+    synchronized (commits) {
+      if (generations.filling.logBytes() > 0) {
+        if (generations.leaving != null || sparing) {
+          throw new UnavailableException("the write buffer is being flushed", null);
+        }
+        try {
+          endGeneration();
+        } catch (NoSpaceException e) {
+          throw new DiskFullException(directory, e);
+        } catch (IOException e) {
+          throw breakDown(e);
+        }
+      } else if (generations.leaving == null) {
+        return engine.pin();
+      }
+      DeferredPin pin = new DeferredPin();
+      pins.add(pin);
+      return pin;
+    }
+  }
+
   /** The generation that awaits its flush, or null. */
   @Nullable Generation leaving() {
     return generations.leaving;
   }
 
   /** Frees the leaving generation, and returns the first log segment that is still needed. */
-  long onFlushed(Generation flushed) throws IOException {
+  long onFlushed(Generation flushed, BackingStore engine) throws IOException {
     long firstNeeded = generations.firstAfterLeaving;
     unavailable = false;
     engineLacksSpace = false;
     synchronized (commits) {
+      pins.forEach(pin -> pin.onLoaded(engine));
+      pins.clear();
       generations = new Generations(generations.filling, null, 0);
       sparing = true;
     }

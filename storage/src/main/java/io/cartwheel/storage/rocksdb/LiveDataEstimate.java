@@ -60,7 +60,12 @@ final class LiveDataEstimate {
     this.strideBytes = (double) storedBytes / SAMPLES;
   }
 
-  static DiskUsage of(RocksDB db, ColumnFamilyHandle family) throws RocksDBException {
+  /**
+   * What the oldest pin still sees is not reclaimable, as after a mass delete. The versions that
+   * only later pins keep do count as reclaimable: finding them would take a walk for each pin.
+   */
+  static DiskUsage of(RocksDB db, ColumnFamilyHandle family, RocksDbPins pins)
+      throws RocksDBException {
     byte[] first = new byte[0];
     long storedBytes = storedBytes(db, family, first, FAR);
     if (storedBytes <= SAMPLE_BYTES) {
@@ -72,10 +77,15 @@ final class LiveDataEstimate {
             + Long.parseLong(totals.getOrDefault("raw_value_size", "0"));
     try (ReadOptions options =
             new ReadOptions().setFillCache(false).setMaxSkippableInternalKeys(MAX_ENTRIES);
-        RocksIterator visible = db.newIterator(family, options)) {
+        RocksIterator visible = db.newIterator(family, options);
+        RocksIterator pinned = pins.iterateOldest(family, options)) {
       double liveBytes =
           new LiveDataEstimate(db, family, visible, storedBytes)
               .liveBytes(first, FAR, 0, 0, storedBytes);
+      if (pinned != null) {
+        LiveDataEstimate atPin = new LiveDataEstimate(db, family, pinned, storedBytes);
+        liveBytes = Math.max(liveBytes, atPin.liveBytes(first, FAR, 0, 0, storedBytes));
+      }
       return DiskUsage.ofLive(
           storedBytes, (long) (storedBytes * liveBytes / Math.max(1, uncompressedBytes)));
     }

@@ -7,6 +7,7 @@ import io.cartwheel.storage.DiskUsage;
 import io.cartwheel.storage.Durability;
 import io.cartwheel.storage.Gate;
 import io.cartwheel.storage.KeyRange;
+import io.cartwheel.storage.Pin;
 import io.cartwheel.storage.StorageEngine;
 import io.cartwheel.storage.StorageException;
 import io.cartwheel.storage.StorageIterator;
@@ -24,6 +25,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyHandle;
@@ -34,8 +36,10 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
 import org.rocksdb.SizeApproximationFlag;
 import org.rocksdb.Slice;
+import org.rocksdb.Snapshot;
 import org.rocksdb.SstFileWriter;
 import org.rocksdb.Status;
 import org.rocksdb.WriteOptions;
@@ -68,6 +72,7 @@ final class RocksDbEngine implements StorageEngine {
   private final RocksDB db;
   private final Gate gate;
   private final RocksDbSpace space;
+  private final RocksDbPins pins;
   private final WrittenBytes written;
   private final ReadOptions anyTier;
   private final ReadOptions warmTier;
@@ -87,6 +92,7 @@ final class RocksDbEngine implements StorageEngine {
     this.database = database;
     this.settings = settings;
     this.db = database.db();
+    this.pins = new RocksDbPins(db);
     this.space = new RocksDbSpace(directory, database, gate, settings);
     this.written = new WrittenBytes(database);
     this.anyTier = database.keep(new ReadOptions());
@@ -146,19 +152,61 @@ final class RocksDbEngine implements StorageEngine {
 
   @Override
   public StorageIterator iterate(Table table, byte @Nullable [] from, byte @Nullable [] to) {
-    return walk(table, from, to, true);
+    return walk(options -> db.newIterator(handle(table), options), from, to, true);
   }
 
   @Override
   public StorageIterator scan(Table table, byte @Nullable [] from, byte @Nullable [] to) {
-    return walk(table, from, to, false);
+    return walk(options -> db.newIterator(handle(table), options), from, to, false);
+  }
+
+  @Override
+  public boolean canPin() {
+    return true;
+  }
+
+  @Override
+  public Pin pin() {
+    gate.enter();
+    try {
+      return new SequencePin(pins.take());
+    } finally {
+      gate.leave();
+    }
+  }
+
+  private final class SequencePin implements Pin {
+    private final Snapshot snapshot;
+
+    SequencePin(Snapshot snapshot) {
+      this.snapshot = snapshot;
+    }
+
+    @Override
+    public StorageIterator scan(Table table, byte @Nullable [] from, byte @Nullable [] to) {
+      return walk(options -> pins.iterate(snapshot, handle(table), options), from, to, false);
+    }
+
+    @Override
+    public void close() {
+      if (gate.tryEnter()) {
+        try {
+          pins.release(snapshot);
+        } finally {
+          gate.leave();
+        }
+      }
+    }
   }
 
   private StorageIterator walk(
-      Table table, byte @Nullable [] from, byte @Nullable [] to, boolean fillsCache) {
+      Function<ReadOptions, RocksIterator> opener,
+      byte @Nullable [] from,
+      byte @Nullable [] to,
+      boolean fillsCache) {
     gate.enter();
     try {
-      RocksDbIterator iterator = new RocksDbIterator(this, handle(table), from, to, fillsCache);
+      RocksDbIterator iterator = new RocksDbIterator(this, opener, from, to, fillsCache);
       iterators.add(iterator);
       return iterator;
     } finally {
@@ -296,6 +344,9 @@ final class RocksDbEngine implements StorageEngine {
   }
 
   private void takeIn(ColumnFamilyHandle handle, String file) throws RocksDBException {
+    // The first files would get the sequence number 0, and compactions overlook a snapshot of that
+    // number when they drop deleted rows. Beside a snapshot, a file always gets a new number.
+    Snapshot numbering = db.getLatestSequenceNumber() == 0 ? pins.take() : null;
     try (IngestExternalFileOptions options = new IngestExternalFileOptions()) {
       try {
         db.ingestExternalFile(handle, List.of(file), options.setMoveFiles(true));
@@ -303,6 +354,10 @@ final class RocksDbEngine implements StorageEngine {
         // RocksDB moves by a link, which not every file system has; if it is not that, this fails
         // too.
         db.ingestExternalFile(handle, List.of(file), options.setMoveFiles(false));
+      }
+    } finally {
+      if (numbering != null) {
+        pins.release(numbering);
       }
     }
   }
@@ -411,7 +466,7 @@ final class RocksDbEngine implements StorageEngine {
 
   @Override
   public DiskUsage diskUsage() {
-    return space.usage();
+    return space.usage(pins);
   }
 
   @Override
@@ -448,6 +503,7 @@ final class RocksDbEngine implements StorageEngine {
       failure = e;
     } finally {
       iterators.forEach(RocksDbIterator::free);
+      pins.releaseAll();
       database.close();
       directory.close();
     }

@@ -3,8 +3,8 @@ package io.cartwheel.storage.rocksdb;
 import io.cartwheel.storage.StorageIterator;
 import java.util.Arrays;
 import java.util.NoSuchElementException;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
@@ -31,7 +31,7 @@ final class RocksDbIterator implements StorageIterator {
   /** Takes the snapshot; the caller is inside the engine's gate. */
   RocksDbIterator(
       RocksDbEngine engine,
-      ColumnFamilyHandle handle,
+      Function<ReadOptions, RocksIterator> opener,
       byte @Nullable [] from,
       byte @Nullable [] to,
       boolean fillsCache) {
@@ -47,7 +47,15 @@ final class RocksDbIterator implements StorageIterator {
       upperBound = new Slice(empty ? from : to);
       options.setIterateUpperBound(upperBound);
     }
-    this.entries = engine.db().newIterator(handle, options);
+    try {
+      this.entries = opener.apply(options);
+    } catch (IllegalArgumentException | IllegalStateException unknownTableOrClosedPin) {
+      options.close();
+      if (upperBound != null) {
+        upperBound.close();
+      }
+      throw unknownTableOrClosedPin;
+    }
   }
 
   @Override

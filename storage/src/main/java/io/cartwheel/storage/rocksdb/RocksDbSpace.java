@@ -58,11 +58,11 @@ final class RocksDbSpace {
     return e.getStatus() != null && e.getStatus().getSubCode() == Status.SubCode.NoSpace;
   }
 
-  DiskUsage usage() {
+  DiskUsage usage(RocksDbPins pins) {
     return call(() -> {
       DiskUsage usage = DiskUsage.NONE;
       for (ColumnFamilyHandle family : database.handles()) {
-        usage = usage.plus(LiveDataEstimate.of(db, family));
+        usage = usage.plus(LiveDataEstimate.of(db, family, pins));
       }
       return usage;
     });
