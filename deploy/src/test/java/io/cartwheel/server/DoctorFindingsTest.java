@@ -2,8 +2,11 @@ package io.cartwheel.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonElement;
+import io.cartwheel.server.client.ServerUrl;
+import io.cartwheel.server.migration.live.ClusterMode;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
 import java.time.Duration;
@@ -30,6 +33,17 @@ class DoctorFindingsTest extends GatewayFixture {
 
     assertEquals("OK", ask(member, "SNAPSHOT COMPLETED " + nowMillis));
     assertEquals("", doctor(member, "backup"));
+  }
+
+  @Test
+  void importersAdviceToGetAGateway_endsWhenThereIsOne() throws Exception {
+    OneNode member = member();
+    ServerUrl url = new ServerUrl("127.0.0.1", member.port(), null);
+    assertTrue(ClusterMode.needsAdvice(url));
+
+    gateway(member);
+
+    await(() -> "" + ClusterMode.needsAdvice(url), "false");
   }
 
   @Test

@@ -84,7 +84,14 @@ final class ExportCommand implements Callable<Integer> {
 
   private int toFile(Path path) throws IOException {
     MigrationOptions.allowOnly(
-        spec, "the export to a file", "--match", "--db", "--rate", "--newest", "--force");
+        spec,
+        "the export to a file",
+        "--match",
+        "--exclude",
+        "--db",
+        "--rate",
+        "--newest",
+        "--force");
     if (Files.exists(path) && !Files.isRegularFile(path)) {
       throw new IOException(path + " is not a regular file");
     } else if (Files.exists(path) && !isForced) {
@@ -107,6 +114,7 @@ final class ExportCommand implements Callable<Integer> {
         spec,
         "the export to a URL",
         "--match",
+        "--exclude",
         "--db",
         "--rate",
         "--newest",

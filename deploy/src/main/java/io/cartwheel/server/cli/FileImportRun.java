@@ -67,7 +67,7 @@ record FileImportRun(
 
   private boolean showsCluster(ServerUrl target) throws IOException {
     try {
-      return ClusterMode.isShownBy(target);
+      return ClusterMode.needsAdvice(target);
     } catch (LinkException e) {
       if (!isDryRun) {
         throw e;

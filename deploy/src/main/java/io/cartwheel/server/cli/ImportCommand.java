@@ -163,6 +163,7 @@ final class ImportCommand implements Callable<Integer> {
         spec,
         "the import of a file",
         "--match",
+        "--exclude",
         "--db",
         "--on-conflict",
         "--delete-extra",
@@ -191,7 +192,8 @@ final class ImportCommand implements Callable<Integer> {
     } else if (copiesUsers && isDryRun) {
       throw UserError.usage("option --users does not apply to a dry run");
     }
-    List<String> allowed = new ArrayList<>(List.of("--match", "--db", "--on-conflict", "--rate"));
+    List<String> allowed =
+        new ArrayList<>(List.of("--match", "--exclude", "--db", "--on-conflict", "--rate"));
     Collections.addAll(allowed, "--dry-run", "--mode", "--once", "--detach", "--users");
     Collections.addAll(allowed, "--delete-extra", "--force");
     allowed.addAll(mode.equals("scan") ? List.of() : List.of("--psync-command", "--spool-size"));
@@ -241,6 +243,9 @@ final class ImportCommand implements Callable<Integer> {
     Selection selection = options.selection(Selection.of(source));
     List<String> start = new ArrayList<>(List.of("START", source.toString(), "MODE", mode));
     Collections.addAll(start, "MATCH", new String(selection.match(), UTF_8));
+    selection
+        .excluded()
+        .forEach(pattern -> Collections.addAll(start, "EXCLUDE", new String(pattern, UTF_8)));
     Collections.addAll(start, "CACERT", options.authorities());
     String identity = options.identity();
     start.addAll(identity.isEmpty() ? List.of() : List.of("CERT", identity));
@@ -313,7 +318,8 @@ final class ImportCommand implements Callable<Integer> {
   }
 
   private int verify() throws IOException {
-    MigrationOptions.allowConnectionAnd(spec, "import verify", "--match", "--db", "--rate");
+    MigrationOptions.allowConnectionAnd(
+        spec, "import verify", "--match", "--exclude", "--db", "--rate");
     Status.Line latest =
         words.size() == 2 ? null : new ImportWatch(node, output).status().summary();
     if (latest != null && !latest.has("source")) {

@@ -47,6 +47,12 @@ final class MigrationOptions {
   private @Nullable String match;
 
   @Option(
+      names = "--exclude",
+      paramLabel = "PATTERN",
+      description = "Leave out the keys that match, on both sides; can be repeated.")
+  private List<String> excluded = new ArrayList<>();
+
+  @Option(
       names = "--db",
       paramLabel = "N",
       split = ",",
@@ -119,13 +125,20 @@ final class MigrationOptions {
     }
   }
 
-  /** What the options select; what they leave open is as in {@code defaults}. */
+  /**
+   * What the options select; what they leave open is as in {@code defaults}, whose exclusions stay.
+   */
   Selection selection(Selection defaults) {
     if (match != null) {
       UserError.requireDecoded("option --match", match);
     }
+    excluded.forEach(pattern -> UserError.requireDecoded("option --exclude", pattern));
     return new Selection(
         match == null ? defaults.match() : match.getBytes(UTF_8),
+        Stream.concat(
+                defaults.excluded().stream(),
+                excluded.stream().map(pattern -> pattern.getBytes(UTF_8)))
+            .toList(),
         databases.isEmpty() ? defaults.databases() : databases);
   }
 

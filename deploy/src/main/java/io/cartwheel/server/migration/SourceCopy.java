@@ -117,9 +117,10 @@ final class SourceCopy {
       CopyLoops.requireNoExportTo(host.self().get(), source);
       extraKeys.admit(KeyCounts.counter(source, listingOf(job), BetweenPages.NOTHING));
     }
-    if (!ClusterMode.isShownBy(source) && ClusterMode.isShownBy(host.self().get())) {
+    if (!ClusterMode.isShownBy(source) && ClusterMode.needsAdvice(host.self().get())) {
       report.warn("the source is a single Redis, but " + ClusterMode.ADVICE);
     }
+    new Compatibility(host, report::warn).check(source);
   }
 
   void dryRun() throws IOException {

@@ -2,6 +2,7 @@ package io.cartwheel.resp.command;
 
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.Reply;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,7 @@ public interface Migrations {
    * @param password in place of one in the URL
    * @param authorities PEM text of CA certificates to trust for a URL with TLS; may be empty
    * @param identity PEM text of a client certificate and its key; may be empty
+   * @param excluded patterns of the names to leave out
    * @param databases empty for all
    * @param keysPerSecond 0 for no limit
    * @param psyncCommand the source's name for PSYNC
@@ -46,6 +48,7 @@ public interface Migrations {
       String authorities,
       String identity,
       byte[] match,
+      List<byte[]> excluded,
       Set<Integer> databases,
       Set<ImportFlag> flags,
       long keysPerSecond,

@@ -70,6 +70,7 @@ class MigrationCommandsTest {
                 "c",
                 "k",
                 request.match(),
+                List.of(),
                 Set.of(1, 3),
                 Set.of(Migrations.ImportFlag.REPLACE, Migrations.ImportFlag.ONCE),
                 7,

@@ -15,13 +15,22 @@ public final class ClusterMode {
 
   private ClusterMode() {}
 
+  /** Whether an application could reach this cluster only at nodes that appear as a cluster. */
+  public static boolean needsAdvice(ServerUrl node) throws IOException {
+    try (RedisConnection connection = RedisConnection.open(node)) {
+      ServerInfo info = new ServerInfo(connection);
+      return isShownBy(info) && !info.field("ring_gateways").matches("[1-9]\\d*");
+    }
+  }
+
   /** Whether clients take the server for a node of a Redis Cluster. */
   public static boolean isShownBy(ServerUrl server) throws IOException {
     try (RedisConnection connection = RedisConnection.open(server)) {
-      ServerInfo info = new ServerInfo(connection);
-      return info.isCartwheel()
-          ? info.field("redis_mode").equals("cluster")
-          : info.isRedisCluster();
+      return isShownBy(new ServerInfo(connection));
     }
+  }
+
+  private static boolean isShownBy(ServerInfo info) {
+    return info.isCartwheel() ? info.field("redis_mode").equals("cluster") : info.isRedisCluster();
   }
 }

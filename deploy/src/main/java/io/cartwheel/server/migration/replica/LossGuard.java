@@ -221,7 +221,7 @@ public final class LossGuard {
           Replies.items(
               connection.call("SCAN", cursor, "MATCH", selection.match(), "COUNT", SCAN_KEYS), 2);
       cursor = Replies.text(page.get(0));
-      keys += Replies.items(page.get(1)).size();
+      keys += Replies.strings(page.get(1)).stream().filter(selection::includesName).count();
     } while (!cursor.equals("0"));
     return keys;
   }

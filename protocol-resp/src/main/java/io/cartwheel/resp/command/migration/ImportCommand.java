@@ -2,9 +2,11 @@ package io.cartwheel.resp.command.migration;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
+import io.cartwheel.resp.command.FeatureGate;
 import io.cartwheel.resp.command.Migrations;
 import io.cartwheel.resp.command.Migrations.ImportFlag;
 import io.cartwheel.resp.command.argument.Arguments;
@@ -12,6 +14,7 @@ import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.RedisNumbers;
 import io.cartwheel.resp.protocol.Reply;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -35,7 +38,7 @@ public final class ImportCommand {
         .group("ring")
         .arguments(
             "START url [MODE PSYNC|SCAN] [AUTH password] [CACERT pem] [CERT pem] [MATCH pattern]"
-                + " [DB index] [REPLACE] [COMPARE]"
+                + " [EXCLUDE pattern] [DB index] [REPLACE] [COMPARE]"
                 + " [DELETEEXTRA [FORCE]] [ONCE] [DRYRUN] [RATE keys] [SPOOL megabytes] [COMMAND psync-name]"
                 + " | STATUS | STOP [DRAIN] | RESUME | VERIFY")
         .complexity("O(1); the import goes on after")
@@ -82,6 +85,9 @@ public final class ImportCommand {
           request(
               new String(call.arg(3), UTF_8),
               Arrays.asList(call.argv()).subList(4, call.argc()).iterator());
+      if (!request.excluded().isEmpty()) {
+        FeatureGate.require(Feature.IMPORT_EXCLUSIONS, call);
+      }
       return new Plan.Task(done -> migrations.startImport(request, done));
     } else if (Args.is(action, "STOP")
         && (more == 0 || (more == 1 && Args.is(call.arg(3), "DRAIN")))) {
@@ -105,6 +111,7 @@ public final class ImportCommand {
     String authorities = "";
     String identity = "";
     byte[] match = {'*'};
+    List<byte[]> excluded = new ArrayList<>();
     long keysPerSecond = 0;
     String psyncCommand = "PSYNC";
     long spoolMegabytes = DEFAULT_SPOOL_MB;
@@ -117,6 +124,7 @@ public final class ImportCommand {
         case "CACERT" -> authorities = new String(valueOf(words), UTF_8);
         case "CERT" -> identity = new String(valueOf(words), UTF_8);
         case "MATCH" -> match = valueOf(words);
+        case "EXCLUDE" -> excluded.add(valueOf(words));
         case "DB" -> databases.add(atLeast(0, valueOf(words)));
         case "RATE" -> keysPerSecond = atLeast(0, valueOf(words));
         case "SPOOL" -> spoolMegabytes = atLeast(1, valueOf(words));
@@ -141,6 +149,7 @@ public final class ImportCommand {
         authorities,
         identity,
         match,
+        excluded,
         databases,
         flags,
         keysPerSecond,
