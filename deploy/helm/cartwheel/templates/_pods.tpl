@@ -150,6 +150,9 @@ httpGet: {path: /health/{{ last . }}, port: http{{ if include "cartwheel.tlsSecr
 - {name: CARTWHEEL_CLI_HOST, value: $(CARTWHEEL_NODE_NAME).$(PODS_DOMAIN)}
 - {name: CARTWHEEL_CLI_CACERT, value: /etc/cartwheel-tls/ca.crt}
 {{- end }}
+{{- if and (eq (include "cartwheel.recoveryPoints" .) "yes") (not (hasKey $settings "recovery-points.enabled")) }}
+- {name: CARTWHEEL_RECOVERY_POINTS_ENABLED, value: "yes"}
+{{- end }}
 {{- range $path, $value := include "cartwheel.recommended" . | fromYaml }}
 {{- if not (hasKey $settings $path) }}
 - {name: {{ include "cartwheel.variable" $path }}, value: {{ $value }}}

@@ -6,6 +6,16 @@ resp.pubsub-scope: cluster
 resp.client-list-scope: cluster
 {{- end }}
 
+{{/* Recovery points keep deleted data readable, so only a new cluster gets them unasked. The record keeps the choice. */}}
+{{- define "cartwheel.recoveryPoints" -}}
+{{- $recorded := include "cartwheel.recorded" . | fromJson }}
+{{- $isNew := and (include "cartwheel.installs" .) (not $recorded) }}
+{{- range $path, $value := include "cartwheel.settings" .Values.config | fromJson }}
+  {{- if and (hasSuffix ".engine" $path) (ne $value "rocksdb") }}{{ $isNew = false }}{{ end }}
+{{- end }}
+{{- get $recorded "recovery-points" | default (empty $isNew | ternary "no" "yes") }}
+{{- end }}
+
 {{/* The variable that sets a setting. */}}
 {{- define "cartwheel.variable" -}}
 CARTWHEEL_{{ regexReplaceAll "[.-]" . "_" | upper }}

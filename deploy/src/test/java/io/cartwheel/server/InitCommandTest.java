@@ -39,6 +39,20 @@ class InitCommandTest {
   }
 
   @Test
+  void recoveryPoints_areOnInANewCluster_andAnAddedMemberFollowsTheOthers() throws Exception {
+    init("--members 10.0.0.1,10.0.0.2,10.0.0.3").text();
+    init("--add --members 10.0.0.4").text();
+    assertTrue(settings("10.0.0.4/cartwheel.conf").yes("recovery-points.enabled"));
+    Path first = out.resolve("10.0.0.1/cartwheel.conf");
+    assertTrue(Files.readString(first).contains("recovery-points.enabled = yes"));
+
+    Files.writeString(first, Files.readString(first).replace("recovery-points.enabled = yes", ""));
+    init("--add --members 10.0.0.5").text();
+
+    assertFalse(settings("10.0.0.5/cartwheel.conf").yes("recovery-points.enabled"));
+  }
+
+  @Test
   void everyNode_hasTheRecommendedSetup_alsoInAnotherDirectory() throws Exception {
     init("--members 127.0.0.2,localhost:7001,[0:0::1]:7002 --racks a,b,c").text();
     out = Files.move(out, out.resolveSibling("moved"));

@@ -29,6 +29,7 @@ public sealed interface Message
         SiteMessages.Horizon,
         ScanMessages.Count,
         ScanMessages.RandomKey,
+        PointMessages.Question,
         AdminMessages.Checkpoint,
         AdminMessages.Inspect,
         EventMessages.Routed,
@@ -138,6 +139,7 @@ public sealed interface Message
           EventMessages.Admitted,
           EventMessages.Abandoned,
           OrderMessages.Delivery,
+          PointMessages.Answer,
           AdminMessages.CheckpointTold,
           AdminMessages.Inspected,
           VoteMessages.Abstention {

@@ -275,6 +275,11 @@ public final class NettyNode implements AutoCloseable {
     node.limitTransfers(bytesPerSecond);
   }
 
+  /** As {@link Node#keepRecoveryPoints}. */
+  public void keepRecoveryPoints(int maxPauseMillis) {
+    node.keepRecoveryPoints(maxPauseMillis);
+  }
+
   /** As {@link Node#inherit}. */
   public void inherit(ClusterLimits limits) {
     node.inherit(limits);

@@ -28,6 +28,7 @@ record NodeAdmin(
     EventLoop control,
     Clock clock,
     SnapshotAdmin snapshots,
+    PointAdmin points,
     RestoreService restores,
     KeyspaceAdmin keyspaces,
     DrainAdmin drain,

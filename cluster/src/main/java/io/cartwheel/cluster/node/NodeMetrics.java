@@ -90,6 +90,7 @@ public final class NodeMetrics {
               StreamMeter.METRICS,
               ReapMetrics.ALL,
               Scrub.METRICS,
+              NodePoints.METRICS,
               SiteMetrics.ALL,
               EvictionMetrics.ALL,
               BusMetrics.ALL,

@@ -31,7 +31,8 @@ final class NodeServices {
   final MaintenanceServices maintenance;
   final SystemReplica system;
   final @Nullable Sites sites;
-  final SnapshotAdmin snapshots;
+  final NodeSnapshots snapshots;
+  final NodePoints points;
   final RestoreService restores;
   final GatewayHolds gatewayHolds;
   final TimeHold timeHold;
@@ -77,6 +78,7 @@ final class NodeServices {
     this.snapshots =
         assembly.snapshots(
             ports.io(), requests.hold, gatewayHolds, requests.transactions, data.disk);
+    this.points = new NodePoints(data, ports, snapshots, metrics);
     this.restores = assembly.restores(requests.notices);
     this.evictor =
         assembly.evictor(
@@ -138,7 +140,7 @@ final class NodeServices {
       services.add(requests.notices.part(i));
       if (i == 0) {
         // The first shard gets the messages that name no partition.
-        services.addAll(List.of(system, evictor, usage));
+        services.addAll(List.of(system, evictor, usage, points));
       }
       services.addAll(admin.get());
       if (sites != null) {

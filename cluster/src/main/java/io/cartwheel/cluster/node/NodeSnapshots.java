@@ -13,13 +13,16 @@ import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.storage.Pin;
 import io.cartwheel.storage.StorageException;
 import io.cartwheel.storage.StorageIterator;
 import io.cartwheel.storage.UnavailableException;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -41,6 +44,7 @@ final class NodeSnapshots implements SnapshotAdmin {
 
   private static final long POLL_MILLIS = 1;
   private static final String HOLD_ENDED = "the writes under way did not end within the pause";
+  private static final String EXPIRED = "the backup's hold or snapshot has expired";
   private static final Logger log = LoggerFactory.getLogger(NodeSnapshots.class);
 
   record Parts(
@@ -58,6 +62,9 @@ final class NodeSnapshots implements SnapshotAdmin {
 
     /** Ends the hold; null once that has ended. */
     private EventLoop.@Nullable Timer lease;
+
+    /** The gateways end their holds after this, also if a stall of this loop delays the timer. */
+    private long leaseEndNanos;
 
     private @Nullable RowSnapshot rows;
 
@@ -112,12 +119,8 @@ final class NodeSnapshots implements SnapshotAdmin {
   }
 
   private void begin(Session session, int millis, Callback<Status> done) {
-    if (current != null) {
-      if (silentMillis(current) < SUPERSEDED_MILLIS) {
-        done.onFailed("another backup is running");
-        return;
-      }
-      end(current);
+    if (!tryMakeWay(done)) {
+      return;
     }
     Optional<String> obstacle = parts.gateways.obstacle();
     if (obstacle.isPresent()) {
@@ -126,6 +129,7 @@ final class NodeSnapshots implements SnapshotAdmin {
     }
     current = session;
     session.heardNanos = shard.clock().monotonicNanos();
+    session.leaseEndNanos = session.heardNanos + TimeUnit.MILLISECONDS.toNanos(millis);
     session.lease = shard.loop().schedule(millis, () -> onLeaseEnded(session, millis));
     parts.writes.hold();
     BooleanSupplier areGatewaysHeld = parts.gateways.hold(millis);
@@ -134,8 +138,82 @@ final class NodeSnapshots implements SnapshotAdmin {
     await(session, () -> parts.writes.isDrained() && areGatewaysHeld.getAsBoolean(), done);
   }
 
+  private boolean tryMakeWay(Callback<Status> done) {
+    if (current != null) {
+      if (silentMillis(current) < SUPERSEDED_MILLIS) {
+        done.onFailed("another backup is running");
+        return false;
+      }
+      end(current);
+    }
+    return true;
+  }
+
+  /** Whether a step has failed with this reason because the hold's time was up. */
+  static boolean meansEndOfHold(String reason) {
+    return reason.equals(HOLD_ENDED) || reason.equals(EXPIRED);
+  }
+
+  /** Why a hold for a recovery point would harm a backup, or be in vain; on the loop. */
+  Optional<String> obstacle() {
+    if (current != null) {
+      return Optional.of("a backup is under way");
+    } else if (parts.transactions.hasOverdueRecords()) {
+      return Optional.of("a transaction is being recovered");
+    }
+    return parts.gateways.obstacle();
+  }
+
+  /**
+   * In place of {@link #take}: runs what pins the rows, on the loop. A pin lasts too long to keep
+   * the {@link HandedOffRows} on the heap beside it, so the step fails if there are any.
+   */
+  void pin(String id, Runnable pinning, Callback<Status> done) {
+    on(
+        id,
+        done,
+        session -> {
+          if (session.lease == null) {
+            done.onFailed(HOLD_ENDED);
+            return;
+          }
+          try {
+            pinning.run();
+          } catch (StorageException e) {
+            done.onFailed(String.valueOf(e.getMessage()));
+            return;
+          }
+          NavigableMap<byte[], byte[]> handedOff = parts.handedOff.stop();
+          if (handedOff == null || !handedOff.isEmpty()) {
+            done.onFailed("rows have moved to other nodes during the pause");
+          } else {
+            done.onDone(status());
+          }
+        });
+  }
+
+  /** Begins a backup whose snapshot is a pin, and which holds no writes; on the loop. */
+  void open(String id, Pin pin, Callback<Status> done) {
+    if (!tryMakeWay(done)) {
+      return;
+    }
+    Session session = new Session(id);
+    try {
+      session.rows =
+          new RowSnapshot(parts.disk.snapshotAt(pin), new TreeMap<>(Arrays::compareUnsigned));
+    } catch (StorageException e) {
+      done.onFailed(String.valueOf(e.getMessage()));
+      return;
+    }
+    current = session;
+    session.heardNanos = shard.clock().monotonicNanos();
+    endWhenAbandoned(session);
+    done.onDone(status());
+  }
+
   private void onLeaseEnded(Session session, int millis) {
-    log.warn("a backup has held writes for {} ms; they continue without it", millis);
+    log.warn(
+        "a backup or recovery point has held writes for {} ms; they continue without it", millis);
     end(session);
   }
 
@@ -158,7 +236,7 @@ final class NodeSnapshots implements SnapshotAdmin {
 
   /** Polls, which spares every write and every record a notification. */
   private void await(Session session, BooleanSupplier condition, Callback<Status> done) {
-    if (session.lease == null) {
+    if (session.lease == null || shard.clock().monotonicNanos() - session.leaseEndNanos >= 0) {
       done.onFailed(HOLD_ENDED);
     } else if (condition.getAsBoolean()) {
       done.onDone(status());
@@ -262,7 +340,7 @@ final class NodeSnapshots implements SnapshotAdmin {
         .execute(() -> {
           Session session = current;
           if (session == null || !session.id.equals(id)) {
-            done.onFailed("the backup's hold or snapshot has expired");
+            done.onFailed(EXPIRED);
           } else {
             session.heardNanos = shard.clock().monotonicNanos();
             step.accept(session);

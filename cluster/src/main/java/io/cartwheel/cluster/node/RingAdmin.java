@@ -90,6 +90,9 @@ public interface RingAdmin {
   /** This node's part in backups. */
   SnapshotAdmin snapshots();
 
+  /** This node's recovery points. */
+  PointAdmin points();
+
   /** This node's part in restores. */
   RestoreService restores();
 

@@ -36,6 +36,7 @@ final class StateCheck implements NodeState {
   private final DrainAdmin drain;
   private final WaitingWork waiting;
   private final @Nullable SiteAdmin sites;
+  private final NodePoints points;
   private final Counter blockedKeys;
   private final Counter withoutVote;
   private volatile NodeState process = NodeState.OK;
@@ -56,6 +57,7 @@ final class StateCheck implements NodeState {
     this.drain = drain;
     this.waiting = waiting;
     this.sites = services.sites == null ? null : services.sites.admin();
+    this.points = services.points;
     this.blockedKeys = metrics.counter(TransactionMetrics.BLOCKED_KEYS);
     this.withoutVote = metrics.counter(NodeMetrics.WITHOUT_VOTE);
   }
@@ -135,6 +137,7 @@ final class StateCheck implements NodeState {
           waiting.reason(condition);
       case SCRUB_FINDINGS ->
           counted("has rebuilt ", data.scrub.findings(), " summaries that did not match its rows");
+      case RECOVERY_POINT_OVERDUE -> points.overdueReason();
       case SCRUB_OVERDUE ->
           when(
               data.scrub.isOverdue(),

@@ -184,7 +184,12 @@ public enum Condition {
       Severity.WARNING,
       "Scrub overdue",
       "behind with the scrub",
-      "It is catching up. If that lasts, relieve its disk, or raise scrub.interval.");
+      "It is catching up. If that lasts, relieve its disk, or raise scrub.interval."),
+  RECOVERY_POINT_OVERDUE(
+      Severity.WARNING,
+      "No recovery point",
+      "without a recent recovery point",
+      "Remove the reason, raise recovery-points.max-pause, or turn recovery-points.enabled off at all members.");
 
   private final Severity severity;
   private final String label;

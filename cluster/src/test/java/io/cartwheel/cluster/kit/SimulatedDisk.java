@@ -2,6 +2,7 @@ package io.cartwheel.cluster.kit;
 
 import io.cartwheel.cluster.node.Node;
 import io.cartwheel.storage.Durability;
+import io.cartwheel.storage.Pin;
 import io.cartwheel.storage.StorageEngine;
 import io.cartwheel.storage.StorageIterator;
 import io.cartwheel.storage.Table;
@@ -174,6 +175,16 @@ public class SimulatedDisk implements StorageEngine {
   @Override
   public StorageIterator iterate(Table table, byte @Nullable [] from, byte @Nullable [] to) {
     return engine.iterate(table, from, to);
+  }
+
+  @Override
+  public boolean canPin() {
+    return true;
+  }
+
+  @Override
+  public Pin pin() {
+    return new CopiedPin(engine);
   }
 
   @Override

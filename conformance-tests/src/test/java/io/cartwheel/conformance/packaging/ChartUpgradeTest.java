@@ -58,6 +58,21 @@ class ChartUpgradeTest {
   }
 
   @Test
+  void recoveryPoints_areOnForANewCluster_butAnOlderOneMustAsk() throws Exception {
+    String variable = "CARTWHEEL_RECOVERY_POINTS_ENABLED";
+    assertTrue(apply("replicas: 3").get("StatefulSet", "").tree().toString().contains(variable));
+    Chart.Release upgraded = apply("replicas: 3", UPGRADE);
+    assertTrue(upgraded.get("StatefulSet", "").tree().toString().contains(variable));
+
+    Manifest record = upgraded.get("ConfigMap", "-record");
+    record.at("data").tree().getAsJsonObject().remove("recovery-points");
+    kubernetes.put(record);
+
+    assertFalse(
+        apply("replicas: 3", UPGRADE).get("StatefulSet", "").tree().toString().contains(variable));
+  }
+
+  @Test
   void aSingleNode_isUpgradedStoppedAndGrown() throws Exception {
     apply("replicas: 1");
 

@@ -1,6 +1,7 @@
 package io.cartwheel.server.backup;
 
 import io.cartwheel.server.backup.NodeLink.Status;
+import io.cartwheel.server.client.Replies;
 import io.cartwheel.server.client.Retries;
 import java.io.Closeable;
 import java.io.IOException;
@@ -49,6 +50,20 @@ final class ClusterSnapshot implements Closeable {
         throw new RetryException("a transaction was recovered during the pause");
       }
     }
+  }
+
+  /**
+   * In place of {@link #take}: uses a recovery point, which all nodes must have. Returns the lines
+   * of its keyspaces.
+   */
+  List<String> open(ClusterPoint point) throws IOException {
+    timeMillis = point.time().toEpochMilli();
+    pauseMillis = point.pauseMillis();
+    List<String> keyspaces = List.of();
+    for (NodeLink link : nodes.links()) {
+      keyspaces = Replies.text(link.call("SNAPSHOT", "OPEN", id, point.id())).lines().toList();
+    }
+    return keyspaces;
   }
 
   /** The cluster's time at the snapshot. */

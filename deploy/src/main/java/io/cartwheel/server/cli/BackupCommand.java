@@ -9,6 +9,7 @@ import io.cartwheel.server.backup.Pruner;
 import io.cartwheel.server.backup.Repository;
 import io.cartwheel.server.backup.Verifier;
 import io.cartwheel.server.backup.store.Store;
+import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.migration.report.FailureText;
 import io.cartwheel.server.support.UserError;
 import java.io.IOException;
@@ -37,14 +38,15 @@ import picocli.CommandLine.Spec;
       "cartwheel backup create PLACE [OPTION...]",
       "       cartwheel backup list PLACE",
       "       cartwheel backup verify PLACE [ID]",
-      "       cartwheel backup prune PLACE [--keep COUNT] [--keep-days DAYS] [--cluster NAME|ID]"
+      "       cartwheel backup prune PLACE [--keep COUNT] [--keep-days DAYS] [--cluster NAME|ID]",
+      "       cartwheel backup point|points|drop-points [OPTION...]"
     },
     description = {
       "Back up the whole cluster while it serves, and look after the backups.",
       NodeOptions.PASSWORD_HELP
     })
 final class BackupCommand implements Callable<Integer> {
-  private static final String ACTIONS = "create, list, verify, prune";
+  private static final String ACTIONS = "create, list, verify, prune, point, points, drop-points";
 
   /** The time for releasing the lock after SIGTERM. Kubernetes kills a pod after 30 seconds. */
   private static final int STOP_SECONDS = 25;
@@ -77,7 +79,7 @@ final class BackupCommand implements Callable<Integer> {
       names = "--wait",
       paramLabel = "SECONDS",
       converter = MigrationOptions.Natural.class,
-      description = "For how long create tries again while it cannot begin. Default: 20.")
+      description = "For how long create or point tries again while it cannot begin. Default: 20.")
   private int waitSeconds = 20;
 
   @Option(
@@ -85,6 +87,12 @@ final class BackupCommand implements Callable<Integer> {
       description =
           "Count this backup as good, even with under half the keys of the last good one.")
   private boolean acceptsDrop;
+
+  @Option(
+      names = "--point-before",
+      paramLabel = "TIME",
+      description = "Save the latest recovery point from before this time, into an empty place.")
+  private @Nullable String pointBefore;
 
   @Option(
       names = "--keep",
@@ -126,6 +134,9 @@ final class BackupCommand implements Callable<Integer> {
         case "list" -> list();
         case "verify" -> verify();
         case "prune" -> prune();
+        case "point" -> onPoints("--wait").take(Duration.ofSeconds(waitSeconds));
+        case "points" -> onPoints().list();
+        case "drop-points" -> onPoints().drop();
         default ->
             throw UserError.usage(
                 "backup: %s; %s"
@@ -145,21 +156,35 @@ final class BackupCommand implements Callable<Integer> {
     } else if (id != null && !action.equals("verify")) {
       throw UserError.usage("backup " + action + ": only one directory can be given");
     }
+    requireOnly(Stream.concat(allowed.stream(), StoreOptions.NAMES.stream()).toList());
+    return place;
+  }
+
+  private PointActions onPoints(String... allowed) {
+    if (!place.isEmpty()) {
+      throw UserError.usage(
+          "backup " + action + " takes no directory: recovery points stay at the members");
+    }
+    requireOnly(Stream.concat(NodeOptions.NAMES.stream(), Stream.of(allowed)).toList());
+    node.requireAnswer();
+    return new PointActions(node.url(node.address()), output);
+  }
+
+  private void requireOnly(List<String> allowed) {
     for (OptionSpec option : spec.commandLine().getParseResult().matchedOptions()) {
-      if (!allowed.contains(option.longestName())
-          && !option.longestName().equals("--json")
-          && !StoreOptions.NAMES.contains(option.longestName())) {
+      if (!allowed.contains(option.longestName()) && !option.longestName().equals("--json")) {
         throw UserError.usage(
             "option " + option.longestName() + " does not apply to backup " + action);
       }
     }
-    return place;
   }
 
   private int create() throws IOException {
     String checked =
         checkedPlace(
-            Stream.concat(NodeOptions.NAMES.stream(), Stream.of("--wait", "--accept-drop"))
+            Stream.concat(
+                    NodeOptions.NAMES.stream(),
+                    Stream.of("--wait", "--accept-drop", "--point-before"))
                 .toList());
     node.requireAnswer();
     return new StopSignal(output::note, STOP_SECONDS).run(() -> createIn(checked), () -> true);
@@ -167,10 +192,12 @@ final class BackupCommand implements Callable<Integer> {
 
   private int createIn(String checked) throws IOException {
     try (Repository repository = store.open(checked, Store.Use.ADD, output)) {
-      Manifest made =
-          new BackupJob(repository, node.url(node.address()), output)
-              .acceptingDrop(acceptsDrop)
-              .run(Duration.ofSeconds(waitSeconds));
+      ServerUrl member = node.url(node.address());
+      BackupJob job = new BackupJob(repository, member, output).acceptingDrop(acceptsDrop);
+      if (pointBefore != null) {
+        job.ofPoint(BackupChoice.pointBefore(pointBefore, member, output::note));
+      }
+      Manifest made = job.run(Duration.ofSeconds(waitSeconds));
       Manifest.Facts facts = made.facts();
       if (!facts.absentNodes().isEmpty()) {
         output.note("made without these nodes, which are down: " + facts.absentNodes());

@@ -98,7 +98,7 @@ final class DoctorCommand implements Callable<Integer> {
     return "%s\n%sfailures: %d, warnings: %d"
         .formatted(
             text,
-            survey.oldestScrub(),
+            survey.oldestScrub() + survey.latestPoint(),
             count(checks, Severity.FAILURE),
             count(checks, Severity.WARNING));
   }

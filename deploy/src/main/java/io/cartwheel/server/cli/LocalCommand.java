@@ -47,7 +47,7 @@ final class LocalCommand implements Callable<Integer> {
       description =
           "Run the recommended setup: --gateway "
               + RECOMMENDED_GATEWAY_PORT
-              + " --consistency transactional, in the directory app beside the default one. Explicit"
+              + " --consistency transactional, with recovery points, in the directory app beside the default one. Explicit"
               + " options override these.")
   private boolean isRecommended;
 
@@ -358,6 +358,9 @@ final class LocalCommand implements Callable<Integer> {
     }
     if (sentinel) {
       overrides.add("-Dcartwheel.sentinel.port=" + (port + node + SENTINEL_PORT_OFFSET));
+    }
+    if (isRecommended) {
+      overrides.add("-Dcartwheel.recovery-points.enabled=yes");
     }
     overrides.addAll(tlsOverrides(port + node));
     return overrides;

@@ -4,9 +4,12 @@ import static io.cartwheel.resp.command.backup.RestorerCommands.MAX_PARTS;
 import static io.cartwheel.server.cli.MigrationOutput.format;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.cartwheel.server.backup.BackupJob;
 import io.cartwheel.server.backup.Catalog;
+import io.cartwheel.server.backup.ClusterPoint;
 import io.cartwheel.server.backup.Counts;
 import io.cartwheel.server.backup.Forecast;
+import io.cartwheel.server.backup.Manifest;
 import io.cartwheel.server.backup.Repository;
 import io.cartwheel.server.backup.RestoreJob;
 import io.cartwheel.server.backup.RestoreOptions;
@@ -18,7 +21,11 @@ import io.cartwheel.server.client.OutdatedNodeException;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.support.NeutralLocale;
 import io.cartwheel.server.support.UserError;
+import io.cartwheel.storage.DurableFiles;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,9 +45,18 @@ import picocli.CommandLine.TypeConversionException;
 /** {@code cartwheel restore}: loads a backup into a running cluster. */
 @Command(
     name = "restore",
-    customSynopsis = "cartwheel restore PLACE [ID] [OPTION...]",
+    customSynopsis = {
+      "cartwheel restore PLACE [ID] [OPTION...]",
+      "       cartwheel restore --point-before TIME [OPTION...]"
+    },
     description = {"Load a backup into a running cluster of any size.", NodeOptions.PASSWORD_HELP})
 final class RestoreCommand implements Callable<Integer> {
+  /** For how long it waits for a backup under way to end, or for a member to return. */
+  private static final Duration POINT_PATIENCE = Duration.ofSeconds(20);
+
+  /** The time for deleting the copy of a recovery point after Ctrl-C or SIGTERM. */
+  private static final int STOP_SECONDS = 25;
+
   @Parameters(
       index = "0",
       arity = "0..1",
@@ -71,6 +87,13 @@ final class RestoreCommand implements Callable<Integer> {
       description =
           "Take the latest backup from before this time, such as " + TimeText.EXAMPLES + ".")
   private @Nullable String before;
+
+  @Option(
+      names = "--point-before",
+      paramLabel = "TIME",
+      description =
+          "In place of a backup, take the keys of the cluster's latest recovery point from before this time.")
+  private @Nullable String pointBefore;
 
   @Option(
       names = "--prefix",
@@ -190,7 +213,11 @@ final class RestoreCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    if (place.isEmpty()) {
+    if (pointBefore != null
+        && (!place.isEmpty() || before != null || cluster != null || !part.isWhole())) {
+      throw UserError.usage(
+          "restore: --point-before takes no directory, --before, --cluster or --part");
+    } else if (pointBefore == null && place.isEmpty()) {
       throw UserError.usage("restore: no directory given");
     } else if (id != null && cluster != null) {
       throw UserError.usage("restore: a backup's ID and --cluster exclude each other");
@@ -216,7 +243,7 @@ final class RestoreCommand implements Callable<Integer> {
             mode(),
             selection.getBytes(UTF_8),
             new TreeSet<>(intoDatabase != null && databases.isEmpty() ? List.of(0) : databases),
-            Set.copyOf(skipped),
+            pointBefore == null ? Set.copyOf(skipped) : Set.of(Kind.values()),
             resumes,
             part,
             skipsUnfit,
@@ -224,6 +251,12 @@ final class RestoreCommand implements Callable<Integer> {
             intoDatabase);
     if (prefix.endsWith("*")) {
       output.note("warning: --prefix is no pattern, so its * matches only a *");
+    }
+    if (pointBefore != null) {
+      String time = pointBefore;
+      node.requireAnswer();
+      return new StopSignal(output::note, STOP_SECONDS)
+          .run(() -> restorePoint(time, options), () -> true);
     }
     try (Repository repository = store.open(place, Store.Use.READ, output)) {
       String found = repository.find(id);
@@ -239,30 +272,52 @@ final class RestoreCommand implements Callable<Integer> {
           catalog.requireGood(found);
         }
       }
-      RestoreJob job = new RestoreJob(repository, target, options, output);
-      if (isDryRun) {
-        Forecast forecast = job.dryRun(found);
-        summarize(found, forecast);
-        if (forecast.unfit() > 0) {
-          throw new IOException(format("keys that do not fit the target: %,d", forecast.unfit()));
-        }
-        return 0;
-      }
-      Counts counts = job.run(found);
-      summarize(found, counts);
-      if (counts.failed() > 0) {
-        throw new IOException(
-            format(
-                "keys that failed: %,d; %s has named each. Remove the cause, and restore them with --prefix",
-                counts.failed(),
-                !part.isWhole() ? "its part" : resumes ? "this or an earlier run" : "this run"));
-      }
-      return 0;
+      return restore(repository, found, target, options);
     } catch (OutdatedNodeException e) {
       throw node.failure(e);
     } catch (IOException e) {
       throw output.failure(e);
     }
+  }
+
+  /** Copies the selected keys of the point into a temporary backup, and restores that. */
+  private int restorePoint(String time, RestoreOptions options) throws IOException {
+    ServerUrl target = node.url(node.address());
+    ClusterPoint point = BackupChoice.pointBefore(time, target, output::say);
+    Path directory = Files.createTempDirectory("cartwheel-point");
+    try (Repository repository = store.open(directory.toString(), Store.Use.ADD, output)) {
+      Manifest copy =
+          new BackupJob(repository, target, output)
+              .ofPoint(point)
+              .selecting(options)
+              .run(POINT_PATIENCE);
+      return restore(repository, copy.id(), target, options);
+    } finally {
+      DurableFiles.deleteTree(directory);
+    }
+  }
+
+  private int restore(Repository repository, String found, ServerUrl target, RestoreOptions options)
+      throws IOException {
+    RestoreJob job = new RestoreJob(repository, target, options, output);
+    if (isDryRun) {
+      Forecast forecast = job.dryRun(found);
+      summarize(found, forecast);
+      if (forecast.unfit() > 0) {
+        throw new IOException(format("keys that do not fit the target: %,d", forecast.unfit()));
+      }
+      return 0;
+    }
+    Counts counts = job.run(found);
+    summarize(found, counts);
+    if (counts.failed() > 0) {
+      throw new IOException(
+          format(
+              "keys that failed: %,d; %s has named each. Remove the cause, and restore them with --prefix",
+              counts.failed(),
+              !part.isWhole() ? "its part" : resumes ? "this or an earlier run" : "this run"));
+    }
+    return 0;
   }
 
   private void summarize(String backup, Forecast forecast) {

@@ -171,7 +171,8 @@ public final class NodeReporter implements Inspector.Reporter {
         importStatus(),
         state.byCode(),
         new Reports.ScrubStatus(
-            metric("scrub.age.ms"), metric("scrub.percent"), metric("scrub.findings")));
+            metric("scrub.age.ms"), metric("scrub.percent"), metric("scrub.findings")),
+        new Reports.PointStatus(metric("recovery-points.kept"), metric("recovery-points.age.ms")));
   }
 
   private @Nullable Map<String, String> importStatus() {

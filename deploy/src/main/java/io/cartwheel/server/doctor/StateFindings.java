@@ -39,6 +39,7 @@ final class StateFindings {
   private static String checkOf(Condition condition) {
     return switch (condition) {
       case DISK_LOW, STORAGE_STALLED, STORAGE_UNREACHABLE, SCRUB_FINDINGS, SCRUB_OVERDUE -> "disk";
+      case RECOVERY_POINT_OVERDUE -> "backup";
       case KEYS_BLOCKED, WITHOUT_VOTE -> "linearizable";
       case SITE_FILLING,
           SITE_INCOMPLETE,

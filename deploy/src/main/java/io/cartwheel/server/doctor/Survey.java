@@ -163,6 +163,17 @@ public record Survey(
         .orElse("");
   }
 
+  /** One line on the latest recovery point; empty if no member has any. */
+  public String latestPoint() {
+    return nodes.stream()
+        .map(NodeReport::info)
+        .filter(info -> info.number("recovery_points_kept") > 0)
+        .map(info -> TimeUnit.MILLISECONDS.toSeconds(info.number("recovery_points_age_ms")))
+        .min(Comparator.naturalOrder())
+        .map(seconds -> "latest recovery point: " + seconds + " s ago\n")
+        .orElse("");
+  }
+
   /** The lines of the ring without the nodes that wait to join. */
   List<Fields> members() {
     return ring.stream().filter(line -> !line.text("status").equals("waiting")).toList();

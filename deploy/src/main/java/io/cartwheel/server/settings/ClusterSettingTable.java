@@ -14,6 +14,7 @@ import static io.cartwheel.server.settings.Setting.Kind.LIST;
 
 import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.node.NodeSettings;
+import io.cartwheel.cluster.node.SnapshotAdmin;
 import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.Position;
 import java.util.List;
@@ -160,6 +161,17 @@ final class ClusterSettingTable {
               0,
               YEAR_MILLIS,
               "time within which the scrub reads and checks all stored data; 0 for only at RING SCRUB"),
+          choice(
+              "recovery-points.enabled",
+              "no",
+              List.of("yes", "no"),
+              "the members keep snapshots of the last day, in which deleted data stays readable; all need it"),
+          duration(
+              "recovery-points.max-pause",
+              "100ms",
+              10,
+              SnapshotAdmin.MAX_HOLD_MILLIS,
+              "a recovery point that would hold writes for longer is skipped"),
           clusterWide(
               duration(
                   "reap.floor",

@@ -40,6 +40,8 @@ final class GatewaySettings {
           "memory",
           "scrub.interval",
           "0s",
+          "recovery-points.enabled",
+          "no",
           "resp.mode",
           "standalone",
           "resp.cluster-port",

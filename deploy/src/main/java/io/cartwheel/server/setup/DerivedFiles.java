@@ -48,7 +48,7 @@ record DerivedFiles(
       Path folder = root.resolve(node.folder());
       Path settings = folder.resolve(node.role().settingsFile);
       if (added.contains(node)) {
-        files.create(settings, SettingsText.of(node, plan, earlier));
+        files.create(settings, likeTheOthers(SettingsText.of(node, plan, earlier)));
       } else {
         addSettings(files, settings, node);
       }
@@ -63,13 +63,27 @@ record DerivedFiles(
     }
   }
 
+  /**
+   * Recovery points need all members, so a new file turns them on only if no existing one lacks
+   * them.
+   */
+  private String likeTheOthers(String text) {
+    String name = "recovery-points.enabled";
+    boolean areOff =
+        plan.members().stream()
+            .map(member -> root.resolve(member.folder()).resolve(member.role().settingsFile))
+            .filter(Files::exists)
+            .anyMatch(file -> !"yes".equals(FileSettings.read(file, warning -> {}).get(name)));
+    return areOff ? text.replace(name + " = yes", name + " = no") : text;
+  }
+
   private History history() {
     return plan.credentials().history();
   }
 
   private void addSettings(FileBatch files, Path file, PlannedNode node) throws IOException {
     if (!Files.exists(file)) {
-      files.replace(file, SettingsText.of(node, plan, plan.members()));
+      files.replace(file, likeTheOthers(SettingsText.of(node, plan, plan.members())));
       return;
     }
     ManagedSettings present = ManagedSettings.of(FileSettings.read(file, warning -> {}));

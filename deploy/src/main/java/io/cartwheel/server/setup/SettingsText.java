@@ -58,7 +58,8 @@ public final class SettingsText {
     tls-auth-clients = no
     http.tls = yes
     resp.pubsub-scope = cluster
-
+    # Deleted data stays readable for a day. All members need the same.
+    recovery-points.enabled = yes
     keyspaces {
     %s
     }

@@ -23,6 +23,7 @@ import { storedLogin } from "./login.js";
  * @property {Record<string, string> | null} importStatus
  * @property {Record<string, string>} reasons By the code of each condition that holds.
  * @property {{ageMillis: number, percent: number, findings: number}} scrub
+ * @property {{kept: number, ageMillis: number} | null} points Null from a node of 1.7.0.
  */
 
 /**

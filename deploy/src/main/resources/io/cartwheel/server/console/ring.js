@@ -97,6 +97,7 @@ function nodeTable(cluster, selected, filter) {
     listed.sort((a, b) => isWell(a) - isWell(b));
   }
   const hasRacks = cluster.nodes.some((node) => node.rack);
+  const hasPoints = cluster.nodes.some((node) => node.status?.points?.kept);
   const number = { class: "number" };
   const rows = listed.map((node) => {
     const { label, tone } = stateOf(node);
@@ -121,6 +122,7 @@ function nodeTable(cluster, selected, filter) {
       ),
       h("td", {}, diskMeter(node)),
       h("td", number, scrubAge(node)),
+      hasPoints && h("td", number, pointAge(node)),
       h("td", number, node.status ? duration(1000 * node.status.upSeconds) : "–"),
       h("td", {}, muted(node.status?.version ?? "–")),
     );
@@ -129,6 +131,7 @@ function nodeTable(cluster, selected, filter) {
     ["Node", "State", ...(hasRacks ? ["Rack"] : [])].map((name) => h("th", {}, name)),
     ["Partitions", "Keys", "Data"].map((name) => h("th", number, name)),
     [h("th", {}, "Load"), h("th", {}, "Disk"), h("th", number, "Scrub age")],
+    hasPoints ? [h("th", number, "Recovery point")] : [],
     [h("th", number, "Uptime"), h("th", {}, "Version")],
   ];
   return rows.length > 0 ? table("Nodes", headings.flat(), rows) : emptyState("No node matches");
@@ -145,6 +148,15 @@ function scrubAge({ status }) {
   const { ageMillis, percent, findings } = status.scrub;
   const title = `The current round is at ${percent} %. Findings: ${count(findings)}.`;
   return h("span", { title }, duration(ageMillis));
+}
+
+/** @param {ClusterNode} node */
+function pointAge({ status }) {
+  if (!status?.points?.kept) {
+    return "–";
+  }
+  const { kept, ageMillis } = status.points;
+  return h("span", { title: `Recovery points at this node: ${count(kept)}.` }, `${duration(ageMillis)} ago`);
 }
 
 /** @param {ClusterNode} node */

@@ -47,7 +47,7 @@ class CliTest {
           --verison               | unknown command '--verison'; did you mean '--version'?
           ring stauts             | ring: unknown action; did you mean 'status'?
           backup lsit d           | backup: unknown action; did you mean 'list'?
-          backup secret d         | backup: unknown action; allowed: create, list, verify, prune
+          backup secret d         | backup: unknown action; allowed: create, list, verify, prune, point, points, drop-points
           config ste a b          | config: did you mean 'set'?
           import verfy            | import: no such file or action; did you mean 'verify'?
           rotate pasword d        | rotate: what is to change? did you mean 'password'?

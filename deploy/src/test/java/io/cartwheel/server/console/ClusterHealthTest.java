@@ -22,7 +22,19 @@ class ClusterHealthTest {
 
   private static NodeStatus status(String unavailable, Map<String, String> reasons) {
     return new NodeStatus(
-        "1", 1, unavailable, 0, 1, 1, 0, 0, 0, null, reasons, new Reports.ScrubStatus(0, 0, 0));
+        "1",
+        1,
+        unavailable,
+        0,
+        1,
+        1,
+        0,
+        0,
+        0,
+        null,
+        reasons,
+        new Reports.ScrubStatus(0, 0, 0),
+        null);
   }
 
   private static ClusterNode node(String name, String role, boolean isUp, boolean diskLow) {

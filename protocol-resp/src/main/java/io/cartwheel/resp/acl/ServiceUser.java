@@ -11,7 +11,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public enum ServiceUser {
   /** Makes backups. */
-  BACKUP("cartwheel-backup", "+snapshot +ring|nodes +info +ping %R~*"),
+  BACKUP("cartwheel-backup", "+snapshot -snapshot|droppoints +ring|nodes +info +ping %R~*"),
   /** The hook that holds a member's pod. It reads no key. */
   PRESTOP(
       "cartwheel-prestop",

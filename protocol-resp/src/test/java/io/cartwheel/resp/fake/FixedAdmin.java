@@ -2,6 +2,7 @@ package io.cartwheel.resp.fake;
 
 import io.cartwheel.cluster.node.DrainAdmin;
 import io.cartwheel.cluster.node.KeyspaceAdmin;
+import io.cartwheel.cluster.node.PointAdmin;
 import io.cartwheel.cluster.node.RingAdmin;
 import io.cartwheel.cluster.node.SnapshotAdmin;
 import io.cartwheel.cluster.node.UpgradeAdmin;
@@ -120,6 +121,11 @@ public final class FixedAdmin implements RingAdmin {
 
   @Override
   public RestoreService restores() {
+    throw new UnsupportedOperationException("a fixed ring has no rows");
+  }
+
+  @Override
+  public PointAdmin points() {
     throw new UnsupportedOperationException("a fixed ring has no rows");
   }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.coordinate.operation.TransactionMetrics;
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
@@ -67,6 +68,17 @@ class BlockedKeysTest extends LinearizableScenario {
     reads.forEach(read -> assertNull(read.reply, read.toString()));
     unblock();
     assertEquals("2", replyTo(reads.get(0)));
+  }
+
+  @Test
+  void recoveryPoint_isSkippedBesideABlockedLock() {
+    block();
+    List.of(a, b, c, otherWitness).forEach(node -> node.process().node().keepRecoveryPoints(100));
+    simulation.await("blocked keys", () -> a.count(TransactionMetrics.BLOCKED_KEYS) > 0);
+
+    String refusal = promptly(a, "SNAPSHOT", "POINT");
+
+    assertTrue(refusal.contains("keys are blocked"), refusal);
   }
 
   @Test

@@ -108,6 +108,11 @@ record Combination(
     return Long.bitCount(seed) % 2 == 0;
   }
 
+  /** Whether the members take recovery points; a third of the seeds. */
+  boolean takesPoints() {
+    return seed % 3 == 2;
+  }
+
   boolean has(Feature feature) {
     return features.contains(feature);
   }

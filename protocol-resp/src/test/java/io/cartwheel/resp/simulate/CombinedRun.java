@@ -199,6 +199,9 @@ final class CombinedRun {
     if (first.level() == Consistency.TRANSACTIONAL) {
       workloads.add(new InDatabase(cachedDatabase, SharingWorkload::new));
     }
+    if (combination.takesPoints()) {
+      workloads.add(new InDatabase(0, PointWorkload::new));
+    }
     if (first.isLinearizable()) {
       workloads.add(
           new InDatabase(

@@ -24,8 +24,6 @@ import io.cartwheel.resp.command.ring.KeyspaceCommand;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +45,7 @@ public final class SnapshotCommand {
         .arguments(
             "STATUS | UNCOVERED [node [node ...]] | DEFINITIONS | KEYSPACES | HOLD id milliseconds | SETTLE id"
                 + " | TAKE id | RELEASE id | READ id | KEEP id | CLOSE id | COMPLETED unix-time-milliseconds"
-                + " | SHRUNK unix-time-milliseconds backup | HELP")
+                + " | SHRUNK unix-time-milliseconds backup | POINT | POINTS | OPEN id point | DROPPOINTS | HELP")
         .subcommands(
             List.of(
                 subcommand("status", 2)
@@ -87,6 +85,17 @@ public final class SnapshotCommand {
                     .build(
                         "Records that a backup has under half the keys of the last good one.",
                         LatestBackup::record),
+                subcommand("point", 2)
+                    .build("Has all members take a recovery point.", PointCommands::take),
+                subcommand("points", 2)
+                    .build("Lists this member's recovery points.", PointCommands::list),
+                subcommand("open", 4)
+                    .arguments("id point")
+                    .build(
+                        "Makes a recovery point the snapshot to read.",
+                        call -> PointCommands.open(call, id(call))),
+                subcommand("droppoints", 2)
+                    .build("Drops this member's recovery points.", PointCommands::drop),
                 CommandSpec.subcommand("snapshot", "help", 2)
                     .flags("loading", "stale")
                     .acl("admin", "dangerous")
@@ -134,7 +143,15 @@ public final class SnapshotCommand {
         "COMPLETED <unix-time-milliseconds>",
         "Record the time of a complete backup, for monitoring.",
         "SHRUNK <unix-time-milliseconds> <backup>",
-        "The same for a backup that has under half the keys of this last good one.");
+        "The same for a backup that has under half the keys of this last good one.",
+        "POINT",
+        "Have all members take a recovery point now.",
+        "POINTS",
+        "List the recovery points of which this member keeps its part.",
+        "OPEN <id> <point>",
+        "Make a recovery point the snapshot for READ, and list its keyspaces.",
+        "DROPPOINTS",
+        "Drop this member's recovery points.");
   }
 
   /** Refuses while the node has no ring. */
@@ -151,14 +168,8 @@ public final class SnapshotCommand {
     SnapshotAdmin admin = admin(call);
     Services services = call.services();
     String id = id(call);
-    return new Plan.Task(
-        done -> step.run(admin, id, replying(done, status -> describe(services, status))));
-  }
-
-  private static <T> Callback<T> replying(Consumer<Reply> done, Function<T, Reply> reply) {
-    return Callback.of(
-        value -> done.accept(reply.apply(value)),
-        reason -> done.accept(new Reply.Error("TRYAGAIN " + reason.replaceAll("[\r\n]", " "))));
+    return new Plan.Task(done ->
+        step.run(admin, id, PointCommands.replying(done, status -> describe(services, status))));
   }
 
   private static Plan status(Call call) throws ReplyException {
@@ -214,7 +225,7 @@ public final class SnapshotCommand {
   private static Plan read(Call call) throws ReplyException {
     SnapshotAdmin admin = admin(call);
     String id = id(call);
-    return new Plan.Task(done -> admin.read(id, replying(done, Reply.Bulk::new)));
+    return new Plan.Task(done -> admin.read(id, PointCommands.replying(done, Reply.Bulk::new)));
   }
 
   /**

@@ -95,10 +95,11 @@ public final class KeyspaceCommand {
   /** A line for each keyspace. */
   public static Plan list(Call call) {
     KeyspaceAdmin admin = call.services().ring().admin().keyspaces();
-    return new Plan.Task(done -> done.accept(list(admin.status().keyspaces())));
+    return new Plan.Task(done -> done.accept(listOf(admin.status().keyspaces())));
   }
 
-  private static Reply list(Keyspaces keyspaces) {
+  /** The reply of RING KEYSPACE LIST for these keyspaces. */
+  public static Reply listOf(Keyspaces keyspaces) {
     StringBuilder text = new StringBuilder();
     Comparator<Keyspace> order =
         Comparator.comparingInt(Keyspace::database).thenComparing(Keyspace::prefix);

@@ -9,6 +9,7 @@ import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.Durability;
+import io.cartwheel.storage.Pin;
 import io.cartwheel.storage.StorageEngine;
 import io.cartwheel.storage.StorageException;
 import io.cartwheel.storage.StorageIterator;
@@ -250,6 +251,13 @@ public final class Disk {
     StorageIterator firstKey =
         engine.iterate(NodeStore.ROWS, head, Arrays.copyOf(head, head.length + 1));
     return new UnpackingIterator(iterate(from, end), firstKey, from, to, limiter);
+  }
+
+  /** The same for all rows of a pin; from any thread. */
+  public UnpackingIterator snapshotAt(Pin pin) {
+    StorageKey from = StorageKey.startOf(0);
+    StorageIterator records = pin.scan(NodeStore.ROWS, from.bytes(), StorageKey.END.bytes());
+    return new UnpackingIterator(records, null, from, StorageKey.END, limiter);
   }
 
   /** The records of a range as they are stored, with packs, headers and blocks; from any thread. */

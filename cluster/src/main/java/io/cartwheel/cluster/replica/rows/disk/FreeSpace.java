@@ -43,6 +43,8 @@ public final class FreeSpace {
   private volatile boolean low;
   private volatile long freeBytes = -1;
   private volatile long spareBytes;
+  private volatile long reserveBytes;
+  private volatile long roomBytes = Long.MAX_VALUE;
   private volatile long allowanceBytes = Long.MAX_VALUE;
   private final AtomicLong writtenBytes = new AtomicLong();
 
@@ -95,6 +97,16 @@ public final class FreeSpace {
     }
   }
 
+  /** How much is to be left free. */
+  long reserveBytes() {
+    return reserveBytes;
+  }
+
+  /** How much more can be stored before the disk is low; negative once it is. */
+  long roomBytes() {
+    return roomBytes;
+  }
+
   /** How much has been committed since the start. */
   long writtenBytes() {
     return writtenBytes.get();
@@ -140,6 +152,8 @@ public final class FreeSpace {
     // Never below 0: where no room is asked for, no disk is low.
     long leftBytes = Math.max(0, freeBytes - waiting);
     spareBytes = Math.max(0, leftBytes - reading.compactionBytes());
+    reserveBytes = reading.leastFreeBytes();
+    roomBytes = leftBytes - reserveBytes;
     boolean hasChanged = water.onRead(new DiskSpace.Reading(leftBytes, reading.leastFreeBytes()));
     // Deletes may use the reserve.
     long budgetBytes = water.isLow() ? leftBytes : leftBytes - reading.leastFreeBytes();

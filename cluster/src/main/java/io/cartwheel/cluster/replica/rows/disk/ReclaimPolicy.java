@@ -66,4 +66,12 @@ final class ReclaimPolicy {
     }
     retryAtMillis = nowMillis + backoff.nextMillis();
   }
+
+  /**
+   * Pins keep what the last compaction has left, so another try before they end would be in vain.
+   */
+  void onResiduePinned(long nowMillis) {
+    isResidueInDoubt = false;
+    retryAtMillis = nowMillis + MAX_BACKOFF_MILLIS;
+  }
 }

@@ -72,6 +72,8 @@ public final class Reclaimer {
   /** Whether the last call of the engine has failed; a lasting failure is logged once. */
   private volatile boolean isFailing;
 
+  private volatile boolean hasPins;
+
   private boolean isChecking;
 
   /** Whether a check is owed even if nothing more is written. */
@@ -120,6 +122,26 @@ public final class Reclaimer {
   public void compact() {
     isRequested = true;
     loop.execute(this::checkIfRequested);
+  }
+
+  /** Whether a compaction is under way, or has been asked for; from any thread. */
+  public boolean isBusy() {
+    return isRequested || isCompacting;
+  }
+
+  /** Says whether pins keep old versions, which no compaction can remove; from any thread. */
+  public void onPins(boolean exist) {
+    hasPins = exist;
+  }
+
+  /**
+   * The room on the disk above its reserve, in multiples of the margin that pins must leave. Their
+   * space comes back only by a compaction, and clients go on writing during that, so the margin is
+   * a quarter of the engine's files, and at least the reserve itself. From any thread.
+   */
+  public double roomForPins() {
+    return (double) space.roomBytes()
+        / Math.max(1, Math.max(space.reserveBytes(), usage.sizeBytes() / 4));
   }
 
   private void checkIfRequested() {
@@ -281,6 +303,9 @@ public final class Reclaimer {
             nowMillis() - begunMillis);
       }
       policy.onCompacted(before, usage, space.writtenBytes() != writtenBytesBefore, nowMillis());
+      if (hasPins && after != null) {
+        policy.onResiduePinned(nowMillis());
+      }
       isCompacting = false;
       checkIfRequested();
     }

@@ -133,6 +133,18 @@ class ReclaimerTest {
   }
 
   @Test
+  void whatPinsKeep_isCompactedOnce_andNewDeletesAreNotHeldUp() {
+    reclaimer.onPins(true);
+    engine.stuckBytes = 300 * MB;
+    delete(300);
+    pass(3_600);
+    assertEquals(1, compactions());
+    delete(300);
+    pass(6);
+    assertEquals(2, compactions());
+  }
+
+  @Test
   void aRequestCompactsWhateverTheEstimate_alsoDuringAnotherCompaction() {
     reclaimer.compact();
     assertEquals(1, metrics.getGauges().get(Reclaimer.COMPACTING).getValue());
