@@ -1,6 +1,7 @@
 package io.cartwheel.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
@@ -124,6 +125,23 @@ class LinkedNodesTest extends BackupFixture {
     run(west, "FLUSHALL");
     assertEquals("0", ask(west, "DBSIZE"));
     assertTrue(ask(west, "RING SITE HOME jobs: west FORCE").matches(".*; lag-seconds=\\d.*"));
+  }
+
+  @Test
+  void forcedMoveOfAHome_namesTheKeyspacesThatStay() throws Exception {
+    OneNode first = start("east", OneNode.freePort(), Map.of());
+    RedisConnection east = connect(first);
+    OneNode second = start("west", OneNode.freePort(), Map.of());
+    RedisConnection west = connect(second);
+    link(first, east, second, west);
+    run(east, "RING KEYSPACE SET jobs: FLUSH keep", "RING SITE HOME jobs: east FORCE");
+    run(west, "RING KEYSPACE SET jobs: FLUSH keep");
+    await(west, "RING SITE STATUS", "home=east");
+
+    String reply = ask(west, "RING SITE HOME default west FORCE");
+
+    assertTrue(reply.contains("keep their homes: jobs: (at east); lag-seconds="), reply);
+    assertFalse(ask(west, "RING SITE HOME jobs: west FORCE").contains("keep their homes"));
   }
 
   /** The file is a snapshot of two strings, without a checksum. */

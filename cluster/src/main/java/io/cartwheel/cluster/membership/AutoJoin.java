@@ -124,6 +124,11 @@ final class AutoJoin {
         2 * (view.reachable().inOrder().size() + 1) <= view.members().size()
             ? "this member reaches no majority"
             : change.refusal(asMembers(waiting));
+    if (refusal == null) {
+      refusal =
+          parts.memberSettings.refusalOfNewcomers(
+              waiting.stream().map(MemberState::member).toList());
+    }
     if (refusal != null && !refusal.equals(loggedRefusal)) {
       log.warn("not admitting {} yet: {}", DirectChange.names(waiting), refusal);
     }

@@ -20,6 +20,11 @@ record GatewayDuties(EventLoop control, RequestServices requests, SystemDatabase
     awaitShards(CoordinatorShard::afterRequests, task);
   }
 
+  /** As {@link #afterRequests}, for a member, which also coordinates writes. */
+  void afterReplicatedRequests(Runnable task) {
+    awaitShards((shard, done) -> shard.afterRequests(() -> shard.whenReplicated(done)), task);
+  }
+
   @Override
   public void afterRequestsOfOldKeyspaces(Runnable task) {
     awaitShards(CoordinatorShard::afterRequestsOfOldKeyspaces, task);

@@ -65,8 +65,13 @@ record NodeKeyspaces(
             .filter(seat -> seat.planned() == MemberState.Status.MEMBER)
             .map(MemberState::member)
             .toList();
-    return KeyspaceCheck.ofMembers(
-        view.keyspaceChange(), view.lasting().size(), membership.keyspaces().clusterOf(planned));
+    String refusal = membership.memberSettings().refusalOfNewcomers(planned);
+    return refusal != null
+        ? refusal
+        : KeyspaceCheck.ofMembers(
+            view.keyspaceChange(),
+            view.lasting().size(),
+            membership.keyspaces().clusterOf(planned));
   }
 
   @Override

@@ -14,12 +14,13 @@ import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.restore.RestoreService;
 import io.cartwheel.cluster.shard.ShardService;
 import io.cartwheel.cluster.shard.Shards;
-import io.cartwheel.cluster.site.GatewaySite;
 import io.cartwheel.cluster.site.SiteMetrics;
 import io.cartwheel.cluster.site.Sites;
+import io.cartwheel.cluster.site.WithoutSitePort;
 import io.cartwheel.cluster.system.SystemReplica;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -145,10 +146,11 @@ final class NodeServices {
       services.addAll(admin.get());
       if (sites != null) {
         services.addAll(sites.services(i));
-      } else if (control.self.isGateway()) {
+      } else {
+        Consumer<Runnable> flush =
+            control.self.isGateway() ? duties::afterRequests : duties::afterReplicatedRequests;
         services.addAll(
-            new GatewaySite(data.shards.get(i), duties::afterRequests)
-                .services(control.siteView, system));
+            new WithoutSitePort(data.shards.get(i), flush).services(control.siteView, system));
       }
       all.add(List.copyOf(services));
     }

@@ -93,7 +93,8 @@ final class StateCheck implements NodeState {
               "this site was removed before it was filled");
       case SITE_REMOVED -> site.lacksData() ? null : site.removal();
       case SITE_OUTDATED -> site.rollback();
-      case SITE_UNREACHABLE -> site.missingRoutes();
+      case SITE_UNREACHABLE ->
+          sites == null && !membership.isGateway() ? site.missingPort() : site.missingRoutes();
       case KEYS_WITHOUT_QUORUM ->
           has(Condition.NO_QUORUM) ? null : missingQuorum(QuorumCheck::ofLevels);
       case KEYS_BLOCKED ->

@@ -19,6 +19,13 @@ public record OwnSite(SiteView view) {
     return view.isLinked() ? view.fitness().routeWarning() : null;
   }
 
+  /** For a member without a site port: says that it needs one; null if it does not. */
+  public @Nullable String missingPort() {
+    return view.isLinked()
+        ? "has no site port, although sites are linked; give it the other members' site settings"
+        : null;
+  }
+
   /** Says that another site refuses this one for its old disks; null if none does. */
   public @Nullable String rollback() {
     return view.directory().others().stream()

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.site;
 
+import io.cartwheel.cluster.request.SystemDatabase.Change;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PrefixMap;
@@ -278,7 +279,14 @@ final class SiteOperations implements SiteAdmin {
         edit -> {
           HomeEdit home =
               new HomeEdit(edit.directory(), edit.keyspaces(), database, prefix, edit.time());
-          return name == null ? home.remove(isForced) : home.moveTo(name, isForced);
+          if (name == null) {
+            return home.remove(isForced);
+          }
+          List<Change> changes = home.moveTo(name, isForced);
+          if (!isForced && !changes.isEmpty() && view.isLinked()) {
+            requireSitePorts();
+          }
+          return changes;
         },
         refusal -> {
           if (refusal == null) {
@@ -287,6 +295,24 @@ final class SiteOperations implements SiteAdmin {
             done.accept(refusal);
           }
         });
+  }
+
+  /**
+   * No site takes the writes until a move has ended, and a member without a site port can hold that
+   * up: as the only owner of some keys, or with release 1.7.0, which ignores barriers then.
+   */
+  private void requireSitePorts() {
+    List<String> lacking =
+        shard.health().reachable().stream()
+            .filter(member -> !view.reports().hasReported(member))
+            .map(NodeName::value)
+            .toList();
+    if (!lacking.isEmpty()) {
+      throw new RefusedException(
+          "the move might never end, because these members report no site port: %s; give them the site settings first"
+              .formatted(String.join(", ", lacking)),
+          true);
+    }
   }
 
   /** Programs write right after they have set a first home. */

@@ -145,6 +145,11 @@ final class SiteReports {
         && IntStream.range(0, partitions).allMatch(p -> leader(siteId, p) != null);
   }
 
+  /** Whether a node has reported at all since it was last unreachable. */
+  synchronized boolean hasReported(NodeName node) {
+    return latest.containsKey(node);
+  }
+
   /** Whether some node of a site has reported within the last second. */
   boolean isHeard(long siteId) {
     return !heardNodes(siteId).isEmpty();

@@ -32,7 +32,7 @@ final class SiteCommand {
 
   private static final String FORCED_HOME =
       "OK, but the keyspace's guarantee is void: the old home's last writes may be missing here,"
-          + " and it takes more until it hears of this; lag-seconds=";
+          + " and it takes more until it hears of this; ";
 
   /** A wait outlives its client, so it must end by itself. */
   private static final long MAX_WAIT_MILLIS = 3_600_000;
@@ -155,9 +155,42 @@ final class SiteCommand {
     String site = Args.is(call.arg(4), "NONE") ? null : Args.text(call.arg(4));
     return new Plan.Task(done -> {
       long lagMillis = isForced && site != null ? admin.lagOfHomeMillis(database, prefix, site) : 0;
-      Reply success = isForced ? new Reply.Simple(FORCED_HOME + seconds(lagMillis)) : Reply.OK;
-      admin.moveHome(database, prefix, site, isForced, answer(done, success));
+      admin.moveHome(
+          database,
+          prefix,
+          site,
+          isForced,
+          refusal -> {
+            Reply success =
+                isForced
+                    ? new Reply.Simple(
+                        FORCED_HOME
+                            + homesBeside(admin, site)
+                            + "lag-seconds="
+                            + seconds(lagMillis))
+                    : Reply.OK;
+            answer(done, success).accept(refusal);
+          });
     });
+  }
+
+  /** A keyspace with a home of its own does not follow the enclosing one, and is easily missed. */
+  private static String homesBeside(SiteAdmin admin, @Nullable String site) {
+    List<String> staying =
+        admin.status().homes().stream()
+            .filter(home -> site != null && (home.nextSite() != null || !home.site().equals(site)))
+            .map(home ->
+                "%s%s (%s)"
+                    .formatted(
+                        home.prefix().isEmpty() ? "default" : KeyspaceCommand.shown(home.prefix()),
+                        home.database() == Database.ALL ? "" : " DB " + home.database(),
+                        home.nextSite() == null
+                            ? "at " + home.site()
+                            : "moving to " + home.nextSite()))
+            .toList();
+    return staying.isEmpty()
+        ? ""
+        : "these keyspaces keep their homes: " + String.join(", ", staying) + "; ";
   }
 
   private static Plan await(Call call, SiteWait wait) throws ReplyException {

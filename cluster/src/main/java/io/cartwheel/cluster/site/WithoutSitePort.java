@@ -11,13 +11,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * What a gateway does for linked sites, although it has no site port: it respects the moves of
- * homes, and takes part in {@link SiteBarriers}.
+ * What a node does for linked sites although it has no site port: it respects the moves of homes,
+ * and takes part in {@link SiteBarriers}. It is a gateway, or a member that lacks the settings. The
+ * other owners lead such a member's partitions, as they do for one that is impaired.
  *
  * @param afterRequests runs a task, on any thread, once the present requests have ended
  */
 @NullMarked
-public record GatewaySite(Shard shard, Consumer<Runnable> afterRequests) implements ShardService {
+public record WithoutSitePort(Shard shard, Consumer<Runnable> afterRequests)
+    implements ShardService {
   /** The services of the shard, in place of {@link Sites#services}. */
   public List<ShardService> services(SiteView view, SystemDatabase system) {
     return List.of(new HomeCheck(view, system), this);
