@@ -51,6 +51,7 @@ check_tools_for() { # stage
       type mmdebstrap lintian dpkg-scanpackages curl systemd-analyze >/dev/null 2>&1 ||
         recommend "Debian's tools for packages" mmdebstrap lintian dpkg-dev curl systemd
       { has systemd-nspawn && has ip; } || recommend systemd-nspawn systemd-container iproute2
+      [ -x /usr/sbin/nft ] || recommend nftables nftables
       ;;
     kubernetes)
       has zip || require zip zip

@@ -153,6 +153,26 @@ class InstallTest {
   }
 
   @Test
+  void folderOfALinkedSite_addsItsSettings_andKeepsTheMachinesOwn() throws Exception {
+    install(ONE);
+    Path file = etc.resolve("cartwheel.conf");
+    Files.writeString(file, "cartwheel.timeout = 7\n", StandardOpenOption.APPEND);
+    Path west = home.resolve("west");
+    CliRun.of("init --members 192.0.2.11,192.0.2.12,192.0.2.13", "--out", west).text();
+    CliRun.of("init", "--link", "east=" + shop, "--link", "west=" + west).text();
+
+    install(ONE);
+    Map<String, String> linked = files();
+    install(ONE);
+
+    assertEquals(linked, files());
+    assertEquals(17_380, settingsIn(file).number("site.port"));
+    assertEquals(7, settingsIn(file).number("timeout"));
+    assertEquals(2, CaBundle.parse(read(etc.resolve("ca.crt"))).certificates().size());
+    assertTrue(printed.toString().contains("needs a restart"), printed.toString());
+  }
+
+  @Test
   void socketUnit_keepsToAnExplicitAddress() throws Exception {
     Path file = shop.resolve(ANY + "/gateway.conf");
     Files.writeString(file, Files.readString(file).replace("127.0.0.1 -::1", "127.0.0.1"));

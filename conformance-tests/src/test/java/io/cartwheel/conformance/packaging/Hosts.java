@@ -116,9 +116,25 @@ final class Hosts {
     return ended;
   }
 
+  /** Loads rules for nftables into the network between the hosts. */
+  void filter(String ruleset) throws Exception {
+    Job.run(
+        "nsenter",
+        "--target=" + namespaces(),
+        "--net",
+        "bash",
+        "-c",
+        "nft -f - <<<\"$1\"",
+        "bash",
+        ruleset);
+  }
+
+  private long namespaces() {
+    return ProcessHandle.of(holder.pid()).orElseThrow().children().findFirst().orElseThrow().pid();
+  }
+
   private Ended run(int host, String script) throws Exception {
-    long unshare =
-        ProcessHandle.of(holder.pid()).orElseThrow().children().findFirst().orElseThrow().pid();
+    long unshare = namespaces();
     List<String> command =
         List.of(
             "nsenter",

@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.cartwheel.conformance.manual.ManualPage;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -49,6 +51,7 @@ final class Operator {
 
   /**
    * Types, on the first host, those of a command's printed steps that contain one of some texts.
+   * First sets up the firewall, if the steps have one.
    */
   String type(String steps, String... parts) throws Exception {
     List<String> commands =
@@ -57,7 +60,37 @@ final class Operator {
             .filter(line -> line.startsWith("     ") && Stream.of(parts).anyMatch(line::contains))
             .toList();
     assertFalse(commands.isEmpty(), steps);
+    enforce(Firewall.in(steps));
     return hosts.on(1, String.join("\n", commands).replace("EACH-APPLICATION-HOST", "10.0.0.1"));
+  }
+
+  private void enforce(Firewall firewall) throws Exception {
+    if (firewall.rules().isEmpty()) {
+      return;
+    }
+    firewall.assertIsTheManuals();
+    List<String> first = List.of("10.0.0.1");
+    // The first host also runs any-gateway.
+    List<String> gateways = Stream.concat(planned("gateway").stream(), first.stream()).toList();
+    hosts.filter(
+        firewall.ruleset(
+            Map.of(
+                "members",
+                planned("member"),
+                "gateways",
+                gateways,
+                "operators",
+                first,
+                "Prometheus",
+                List.of())));
+  }
+
+  private List<String> planned(String role) throws Exception {
+    return Pattern.compile(role + " = \"([\\d.]+):")
+        .matcher(hosts.on(1, "grep '^  { ' shop/cluster.conf"))
+        .results()
+        .map(node -> node.group(1))
+        .toList();
   }
 
   /** Copies and installs the folders that a command has printed. */

@@ -12,7 +12,8 @@ import org.junit.jupiter.api.function.Executable;
 
 /**
  * Two years of a cluster on hosts with systemd, where a sudo user types the commands of the manual,
- * and those that the tools print. The journals stay in {@code target/systemd}.
+ * and those that the tools print. The hosts reach each other only through the advised {@link
+ * Firewall}. The journals stay in {@code target/systemd}.
  */
 @NullMarked
 @Tag("long")

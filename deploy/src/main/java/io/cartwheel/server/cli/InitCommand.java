@@ -8,6 +8,7 @@ import io.cartwheel.server.setup.KeyspacePlan;
 import io.cartwheel.server.setup.PlannedNode;
 import io.cartwheel.server.setup.PlannedNode.Role;
 import io.cartwheel.server.setup.SetupDirectory;
+import io.cartwheel.server.setup.SiteLinking;
 import io.cartwheel.server.support.UserError;
 import io.cartwheel.server.tls.TlsFileException;
 import java.io.IOException;
@@ -19,7 +20,9 @@ import java.nio.file.attribute.UserPrincipal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -37,6 +40,7 @@ import picocli.CommandLine.Spec;
       "       cartwheel init --add [--members HOST,...] [--gateways HOST,...] --out DIR",
       "       cartwheel init --remove HOST,... --out DIR",
       "       cartwheel init --renew --out DIR",
+      "       cartwheel init --link NAME=DIR --link NAME=DIR ...",
       "       sudo cartwheel init --recover [--gateways HOST,...] --out DIR"
     },
     description = {
@@ -140,6 +144,13 @@ final class InitCommand implements Callable<Integer> {
               + " those that are not connected.")
   private boolean recovers;
 
+  @Option(
+      names = "--link",
+      paramLabel = "NAME=DIR",
+      description =
+          "Prepare the cluster in DIR for linking, as the site NAME. Give it once for each site.")
+  private List<String> links = new ArrayList<>();
+
   @Spec private CommandSpec spec = CommandSpec.create();
 
   static final class Days extends WholeNumber {
@@ -150,19 +161,38 @@ final class InitCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    // An unset shell variable leaves the next option in the directory's place.
-    if (out.isEmpty() || out.startsWith("--")) {
-      throw UserError.usage("init: no directory given; allowed: --out DIR");
-    }
-    UserError.requireDecoded("option --out", out);
     try {
-      System.out.print(run(new SetupDirectory(Path.of(out), Duration.ofDays(days))));
+      System.out.print(links.isEmpty() ? run(directory("--out", out)) : link());
       return 0;
     } catch (TlsFileException e) {
       throw UserError.usage(String.valueOf(e.getMessage()));
     } catch (IOException e) {
       throw new UserError(UserError.OTHER, "init: " + FailureText.of(e));
     }
+  }
+
+  private SetupDirectory directory(String option, String path) {
+    // An unset shell variable leaves the next option in the directory's place.
+    if (path.isEmpty() || path.startsWith("--")) {
+      throw UserError.usage(
+          "init: no directory given; allowed: "
+              + option
+              + (links.isEmpty() ? " DIR" : " NAME=DIR"));
+    }
+    UserError.requireDecoded("option " + option, path);
+    return new SetupDirectory(Path.of(path), Duration.ofDays(days));
+  }
+
+  private String link() throws IOException {
+    allowOnly(List.of("--link"));
+    Map<String, SetupDirectory> sites = new LinkedHashMap<>();
+    for (String link : links) {
+      String[] parts = link.split("=", 2);
+      if (sites.put(parts[0], directory("--link", parts.length == 2 ? parts[1] : "")) != null) {
+        throw UserError.usage("option --link names a site twice");
+      }
+    }
+    return SiteLinking.run(sites);
   }
 
   private String run(SetupDirectory directory) throws IOException {

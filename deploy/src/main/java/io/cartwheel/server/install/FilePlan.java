@@ -11,6 +11,7 @@ import io.cartwheel.server.setup.History;
 import io.cartwheel.server.setup.ManagedSettings;
 import io.cartwheel.server.setup.PlannedNode.Role;
 import io.cartwheel.server.setup.SettingsText;
+import io.cartwheel.server.setup.SitePlan;
 import io.cartwheel.server.support.UserError;
 import io.cartwheel.server.tls.CaBundle;
 import io.cartwheel.storage.DataDirectory;
@@ -138,7 +139,9 @@ final class FilePlan {
     ManagedSettings offered = ManagedSettings.of(folder.settings(role));
     ManagedSettings next = own.updatedTo(offered, folder.history());
     updated = next;
-    String text = config.read(role.settingsFile()).orElseThrow();
+    boolean getsSite = SitePlan.hasPort(folder.settings(role)) && !SitePlan.hasPort(present);
+    String installed = config.read(role.settingsFile()).orElseThrow();
+    String text = getsSite ? SitePlan.addTo(installed, folder.settings(role)) : installed;
     boolean isEdited =
         !next.equals(offered)
             || Stream.of(folder.read(role.settingsFile()), offeredSettings())
@@ -158,7 +161,9 @@ final class FilePlan {
       planSettings(role, withGatewayIdentity(next.replace(own, text)));
     } else {
       planIdentity(identityFile, true);
-      if (!next.equals(own)) {
+      if (getsSite) {
+        planSettings(role, next.replace(own, text));
+      } else if (!next.equals(own)) {
         files.put(role.settingsFile(), next.replace(own, text));
       }
     }

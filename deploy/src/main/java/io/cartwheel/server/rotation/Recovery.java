@@ -55,7 +55,7 @@ public final class Recovery {
     Recovery recovery =
         new Recovery(files, InstalledSettings.find(settings, warning -> {}).orElseThrow(), logins);
     MemberReport first = recovery.firstReadyMember();
-    String steps = target.recover(recovery.plan(first, gateways), files.trusted());
+    String steps = target.recover(recovery.plan(first, gateways), files);
     return first.passwords().size() > 1 ? steps + SECOND_PASSWORD : steps;
   }
 

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,15 +26,21 @@ import org.jspecify.annotations.Nullable;
  *
  * @param signer null if the CA's key is lost
  * @param lifetime of the certificates that are issued
+ * @param site null unless the cluster is a site; each member without a site port gets its settings
  */
 record DerivedFiles(
-    Path root, ClusterPlan plan, CaBundle trusted, @Nullable Signer signer, Duration lifetime) {
+    Path root,
+    ClusterPlan plan,
+    CaBundle trusted,
+    @Nullable Signer signer,
+    Duration lifetime,
+    @Nullable SitePlan site) {
   /**
    * @param added the nodes whose settings files are new, and must not exist
    * @param renews whether all machines get new certificates
    */
   void addTo(FileBatch files, List<PlannedNode> added, boolean renews) throws IOException {
-    addAuthorities(files, root.resolve(CA_FILE));
+    addAuthorities(files, root.resolve(CA_FILE), trusted);
     Path environment = root.resolve(AdminEnvironment.FILE);
     boolean hasNewMembers = added.stream().anyMatch(PlannedNode::isMember);
     files.replace(
@@ -48,11 +55,13 @@ record DerivedFiles(
       Path folder = root.resolve(node.folder());
       Path settings = folder.resolve(node.role().settingsFile);
       if (added.contains(node)) {
-        files.create(settings, likeTheOthers(SettingsText.of(node, plan, earlier)));
+        files.create(settings, withSite(likeTheOthers(SettingsText.of(node, plan, earlier)), node));
       } else {
         addSettings(files, settings, node);
       }
-      addAuthorities(files, folder.resolve(CA_FILE));
+      CaBundle wanted =
+          site != null && node.isMember() ? trusted.plus(site.authorities()) : trusted;
+      addAuthorities(files, folder.resolve(CA_FILE), wanted);
       addIdentity(files, folder.resolve(IDENTITY_FILE), node, renews);
     }
     // Last, so that no folder claims a revision that its files lack.
@@ -83,18 +92,24 @@ record DerivedFiles(
 
   private void addSettings(FileBatch files, Path file, PlannedNode node) throws IOException {
     if (!Files.exists(file)) {
-      files.replace(file, likeTheOthers(SettingsText.of(node, plan, plan.members())));
+      files.replace(file, withSite(likeTheOthers(SettingsText.of(node, plan, plan.members())), node));
       return;
     }
-    ManagedSettings present = ManagedSettings.of(FileSettings.read(file, warning -> {}));
+    Map<String, String> texts = FileSettings.read(file, warning -> {});
+    ManagedSettings present = ManagedSettings.of(texts);
     ManagedSettings next = present.updatedTo(ManagedSettings.of(plan, node.role()), history());
-    files.replace(file, next.replace(present, textOf(file)));
+    String text = next.replace(present, textOf(file));
+    files.replace(file, SitePlan.hasPort(texts) ? text : withSite(text, node));
+  }
+
+  private String withSite(String text, PlannedNode node) {
+    return site != null && node.isMember() ? SitePlan.addTo(text, site.settingsOf(node)) : text;
   }
 
   /** CAs that an operator has added to one folder, as for a linked site, stay there. */
-  private void addAuthorities(FileBatch files, Path file) throws IOException {
+  private void addAuthorities(FileBatch files, Path file, CaBundle wanted) throws IOException {
     CaBundle present = CaBundle.parse(textOf(file));
-    CaBundle next = present.plus(trusted).minus(history().list(Topic.RETIRED_CAS));
+    CaBundle next = present.plus(wanted).minus(history().list(Topic.RETIRED_CAS));
     if (!next.equals(present)) {
       files.replace(file, next.pem());
     }

@@ -13,6 +13,7 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the numbered steps that follow one run of {@code cartwheel init} or {@code rotate}. They
@@ -33,7 +34,7 @@ final class NextSteps {
 
   String afterCreating(Instant expiry) {
     wrote(plan.nodes());
-    start(plan.nodes());
+    start(plan.nodes(), null);
     check("When the nodes serve, check the cluster:");
     urls(plan.nodes());
     paragraph(
@@ -45,9 +46,9 @@ final class NextSteps {
     return text.toString();
   }
 
-  String afterAdding(List<PlannedNode> added) {
+  String afterAdding(List<PlannedNode> added, @Nullable SitePlan site) {
     wrote(added);
-    start(added);
+    start(added, site);
     List<String> joins =
         withRole(added, Role.MEMBER).map(member -> "ring join " + member.folder()).toList();
     if (joins.isEmpty()) {
@@ -60,6 +61,13 @@ final class NextSteps {
     }
     urls(added);
     return text.toString();
+  }
+
+  String afterLinking(SitePlan site) {
+    if (!plan.isLocal()) {
+      firewall(site);
+    }
+    return forInstalling(plan.nodes());
   }
 
   String afterRenewing(Instant expiry) {
@@ -115,20 +123,14 @@ final class NextSteps {
     paragraph("Wrote to %s: %s".formatted(root, listed(nodes.stream(), PlannedNode::folder)));
   }
 
-  private void start(List<PlannedNode> nodes) {
+  private void start(List<PlannedNode> nodes, @Nullable SitePlan site) {
     if (plan.isLocal()) {
       step("Start the nodes:", nodes.stream().map(this::startHere));
       return;
     }
+    firewall(site);
     step(
-        """
-        Install Cartwheel's package on each machine. At the members, open port %s to all nodes,
-           and ports %s (tools) and %s (console, metrics) to operators. Copy the folders:\
-        """
-            .formatted(
-                listed(plan.members().stream(), member -> member.peerAddress().port()),
-                listed(plan.members().stream(), PlannedNode::port),
-                listed(plan.members().stream(), PlannedNode::httpPort)),
+        "Install Cartwheel's package on each machine, and copy the folders:",
         nodes.stream().map(this::copy));
     install(nodes);
     remark("Where Redis still has a gateway's port, install that gateway at the cut-over.");
@@ -139,6 +141,13 @@ final class NextSteps {
             .distinct()
             .map(role -> "cartwheel %s --config %s".formatted(role.subcommand, role.settingsFile))
             .collect(joining(", or ")));
+  }
+
+  private void firewall(@Nullable SitePlan site) {
+    step(
+        "In the firewalls of all the cluster's machines, admit these TCP connections:",
+        Stream.of());
+    remark(FirewallRules.of(plan, site));
   }
 
   private void install(List<PlannedNode> nodes) {

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import javax.net.ssl.SSLSocketFactory;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A directory of {@code init}, locked for one command. A change takes effect when {@code
@@ -181,6 +182,17 @@ public final class OpenDirectory implements Closeable {
     }
   }
 
+  /** Empty unless a member's folder has a site port. */
+  Optional<SitePlan> site() throws IOException {
+    return SitePlan.inFolders(root, plan);
+  }
+
+  /** Gives the members that lack them the settings of a site, and trusts all sites' CAs. */
+  void link(SitePlan site, CaBundle ofAllSites) throws IOException {
+    trust(ofAllSites.minus(history().list(Topic.RETIRED_CAS)));
+    write(plan, List.of(), false, site);
+  }
+
   /** Gives each machine a certificate from the new CA. */
   public void switchAuthority() throws IOException {
     save(credentials().withCaAt(Stage.SWITCHED));
@@ -204,6 +216,12 @@ public final class OpenDirectory implements Closeable {
 
   /** As for {@link DerivedFiles#addTo}. */
   void save(ClusterPlan next, List<PlannedNode> added, boolean renews) throws IOException {
+    write(next, added, renews, site().orElse(null));
+  }
+
+  private void write(
+      ClusterPlan next, List<PlannedNode> added, boolean renews, @Nullable SitePlan site)
+      throws IOException {
     Credentials credentials = next.credentials();
     FileBatch files = new FileBatch();
     files.replace(root.resolve(PLAN_FILE), PlanFile.render(next));
@@ -212,7 +230,8 @@ public final class OpenDirectory implements Closeable {
             next,
             authorities.trusted(credentials),
             authorities.signer(credentials.ca()).orElse(null),
-            lifetime)
+            lifetime,
+            site)
         .addTo(files, added, renews);
     files.commit();
     plan = next;

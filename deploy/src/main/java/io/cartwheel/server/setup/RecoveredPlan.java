@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** What the files that are installed on a member's machine tell of the plan that they came from. */
 public final class RecoveredPlan {
@@ -21,12 +22,14 @@ public final class RecoveredPlan {
   private final ManagedSettings managed;
   private final CaBundle trusted;
   private final History history;
+  private final @Nullable SitePlan site;
 
   private RecoveredPlan(Map<String, String> texts, CaBundle trusted, History history) {
     this.settings = new Settings(texts);
     this.managed = ManagedSettings.of(texts);
     this.trusted = trusted;
     this.history = history;
+    this.site = SitePlan.of(texts, trusted).orElse(null);
   }
 
   /**
@@ -51,6 +54,10 @@ public final class RecoveredPlan {
 
   private static PemFile pem(Map<String, String> texts, String setting) throws IOException {
     return PemFile.read(setting, texts.getOrDefault(setting, ""));
+  }
+
+  @Nullable SitePlan site() {
+    return site;
   }
 
   public CaBundle trusted() {

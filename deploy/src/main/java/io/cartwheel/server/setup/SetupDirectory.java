@@ -51,17 +51,18 @@ public final class SetupDirectory {
   /** Writes the files of a new cluster. */
   public String create(ClusterPlan plan) throws IOException {
     Issued ca = AuthorityFiles.newRoot(plan.name());
-    writeAll(plan, CaBundle.parse(ca.certificate()), ca);
+    writeAll(plan, CaBundle.parse(ca.certificate()), ca, null);
     return new NextSteps(root, plan).afterCreating(expiry());
   }
 
   /** Writes the files of a running cluster again, except for its CA's key and its certificates. */
-  public String recover(ClusterPlan plan, CaBundle trusted) throws IOException {
-    writeAll(plan, trusted, null);
+  public String recover(ClusterPlan plan, RecoveredPlan installed) throws IOException {
+    writeAll(plan, installed.trusted(), null, installed.site());
     return new NextSteps(root, plan).afterRecovering();
   }
 
-  private void writeAll(ClusterPlan plan, CaBundle trusted, @Nullable Issued ca)
+  private void writeAll(
+      ClusterPlan plan, CaBundle trusted, @Nullable Issued ca, @Nullable SitePlan site)
       throws IOException {
     requireEmpty();
     FileBatch files = new FileBatch();
@@ -69,7 +70,7 @@ public final class SetupDirectory {
     if (ca != null) {
       files.create(root.resolve(AuthorityFiles.KEY_FILE), ca.key());
     }
-    new DerivedFiles(root, plan, trusted, ca == null ? null : Signer.of(ca), lifetime)
+    new DerivedFiles(root, plan, trusted, ca == null ? null : Signer.of(ca), lifetime, site)
         .addTo(files, List.of(), true);
     // Written last, so that a directory with a plan is complete.
     files.replace(root.resolve(PLAN_FILE), PlanFile.render(plan));
@@ -82,7 +83,7 @@ public final class SetupDirectory {
       ClusterPlan plan = directory.plan().with(added);
       directory.requireKey();
       directory.save(plan, added, false);
-      return new NextSteps(root, plan).afterAdding(added);
+      return new NextSteps(root, plan).afterAdding(added, directory.site().orElse(null));
     }
   }
 
