@@ -2,6 +2,7 @@ package io.cartwheel.resp.acl;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -35,15 +36,8 @@ public enum ServiceUser {
     return Passwords.hashOf((userName + ":" + clusterSecret).getBytes(UTF_8));
   }
 
-  Account newAccount(RuleContext context) {
-    try {
-      User user = User.created(0, context).with("resetchannels", context).with("on", context);
-      for (String rule : rules.split(" ", -1)) {
-        user = user.with(rule, context);
-      }
-      return new Account(userName, user);
-    } catch (RuleException e) {
-      throw new IllegalStateException("the rules of " + userName + " name an unknown command", e);
-    }
+  /** As for ACL SETUSER. */
+  List<String> rules() {
+    return List.of(("resetchannels on " + rules).split(" ", -1));
   }
 }

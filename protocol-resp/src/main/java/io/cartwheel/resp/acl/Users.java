@@ -51,7 +51,7 @@ public final class Users {
     }
     for (Map.Entry<ServiceUser, Passwords> service : now.servicePasswords().entrySet()) {
       if (service.getValue().accept(hash) && name.equals(service.getKey().userName())) {
-        return service.getKey().newAccount(new RuleContext(catalog, now));
+        return accountOf(service.getKey(), new RuleContext(catalog, now));
       }
     }
     Account account = find(name);
@@ -59,6 +59,18 @@ public final class Users {
     return user.passwords().given(now.requirepass()).accept(hash) && user.isEnabled()
         ? account
         : null;
+  }
+
+  private static Account accountOf(ServiceUser service, RuleContext context) {
+    try {
+      User user = User.created(0, context);
+      for (String rule : service.rules()) {
+        user = user.with(rule, context);
+      }
+      return new Account(service.userName(), user);
+    } catch (RuleException e) {
+      throw new IllegalStateException("the rules of " + service + " name an unknown command", e);
+    }
   }
 
   /** Makes these the users. Without a default user among them, the built-in one holds. */
