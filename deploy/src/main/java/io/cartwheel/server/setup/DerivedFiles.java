@@ -92,7 +92,8 @@ record DerivedFiles(
 
   private void addSettings(FileBatch files, Path file, PlannedNode node) throws IOException {
     if (!Files.exists(file)) {
-      files.replace(file, withSite(likeTheOthers(SettingsText.of(node, plan, plan.members())), node));
+      files.replace(
+          file, withSite(likeTheOthers(SettingsText.of(node, plan, plan.members())), node));
       return;
     }
     Map<String, String> texts = FileSettings.read(file, warning -> {});
