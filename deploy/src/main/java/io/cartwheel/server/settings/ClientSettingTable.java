@@ -44,7 +44,7 @@ final class ClientSettingTable {
               "clients.max-memory",
               "25%",
               1 << 20,
-              "memory for the requests and replies of all clients together"),
+              "memory for the requests, replies and subscriptions of all clients together"),
           duration(
               "clients.stall-timeout",
               "60s",

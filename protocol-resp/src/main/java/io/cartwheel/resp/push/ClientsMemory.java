@@ -8,4 +8,7 @@ public interface ClientsMemory {
 
   /** So much more is taken, or released if it is negative. */
   void count(long changeBytes);
+
+  /** The part that connections keep between their commands. */
+  StateBudget state();
 }

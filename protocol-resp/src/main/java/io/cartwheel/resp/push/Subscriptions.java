@@ -31,6 +31,15 @@ public final class Subscriptions {
     this.receiver = receiver;
   }
 
+  /** At most so much would {@link #subscribe} add to {@link #sizeBytes}. */
+  public long growthBytes(Kind kind, List<String> wanted) {
+    Set<String> present = of(kind);
+    return wanted.stream()
+        .filter(name -> !present.contains(name))
+        .mapToLong(Subscriptions::sizeOf)
+        .sum();
+  }
+
   /** Subscribes, and returns the confirmations. */
   public Reply subscribe(Kind kind, List<String> wanted) {
     List<Reply> confirmations = new ArrayList<>();

@@ -71,6 +71,15 @@ public final class Tracker implements ClientCache {
     return sizeBytes;
   }
 
+  /** What {@link #begin} would add to {@link #sizeBytes}. */
+  public long growthBytes(TrackingMode next) {
+    return sizeOf(next) - sizeBytes;
+  }
+
+  private static long sizeOf(TrackingMode mode) {
+    return mode.prefixes().stream().mapToLong(p -> PREFIX_OVERHEAD_BYTES + p.length()).sum();
+  }
+
   /**
    * Tracks from now on, or goes on with other options.
    *
@@ -79,7 +88,7 @@ public final class Tracker implements ClientCache {
   public void begin(TrackingMode next, Runnable done) {
     mode = next;
     isRedirectBroken = false;
-    sizeBytes = next.prefixes().stream().mapToLong(p -> PREFIX_OVERHEAD_BYTES + p.length()).sum();
+    sizeBytes = sizeOf(next);
     Reader known = reader;
     Reader connection = known != null ? known : board.trackers().enter(this);
     reader = connection;

@@ -20,13 +20,15 @@ import java.util.stream.Stream;
  */
 public final class WaitQueues {
   private final WaitTable<Waiter> table;
+  private final StateBudget memory;
   private long lastArrivalMicros;
 
   /**
    * @param memory in which the queues count
    */
   public WaitQueues(LongSupplier wallMicros, ClientsMemory memory) {
-    this.table = new WaitTable<>(wallMicros, memory);
+    this.memory = memory.state();
+    this.table = new WaitTable<>(wallMicros, this.memory);
   }
 
   /**
@@ -53,11 +55,9 @@ public final class WaitQueues {
     }
   }
 
-  /** Whether the queues take more than their share of the clients' memory. */
-  public boolean isFull() {
-    synchronized (table) {
-      return table.isFull();
-    }
+  /** The budget in which the queues count. */
+  public StateBudget memory() {
+    return memory;
   }
 
   /** A coordinator calls these places. Those that have been released meanwhile are ignored. */

@@ -22,7 +22,7 @@ final class WaitTable<M> {
   private static final int CLIENT_BYTES = 192;
 
   private final LongSupplier wallMicros;
-  private final ClientsMemory memory;
+  private final StateBudget memory;
   private final Map<BlockingQueues.Line, WaitQueue<M>> joinable = new HashMap<>();
   private final Map<Long, WaitQueue<M>> byTicket = new LinkedHashMap<>();
   private long lastTicket;
@@ -31,7 +31,7 @@ final class WaitTable<M> {
   /** The part of {@link #sizeBytes} that the clients' memory has been told. */
   private long countedBytes;
 
-  WaitTable(LongSupplier wallMicros, ClientsMemory memory) {
+  WaitTable(LongSupplier wallMicros, StateBudget memory) {
     this.memory = memory;
     this.wallMicros = wallMicros;
   }
@@ -81,11 +81,6 @@ final class WaitTable<M> {
     if (changeBytes != 0) {
       memory.count(changeBytes);
     }
-  }
-
-  /** Whether the queues take over half of the clients' memory. */
-  boolean isFull() {
-    return sizeBytes > memory.maxBytes() / 2;
   }
 
   @Nullable WaitQueue<M> find(long ticket) {

@@ -19,6 +19,7 @@ import io.cartwheel.resp.server.dispatch.SessionIntake;
 import io.cartwheel.resp.server.dispatch.SessionReplies;
 import io.cartwheel.resp.server.dispatch.SessionShedding;
 import io.cartwheel.resp.server.flow.ClientMemory;
+import io.cartwheel.resp.server.flow.Eviction.Holder;
 import io.cartwheel.resp.server.flow.SessionBudget;
 import io.cartwheel.resp.server.flow.SessionScheduler;
 import io.cartwheel.resp.server.flow.Wakeup;
@@ -161,17 +162,15 @@ final class Session implements SessionTurn.Host {
     return memory.executingBytes();
   }
 
-  /** How much it takes of the room that all clients share. From any thread, as of some moment. */
-  long takenBytes() {
-    return budget.takenBytes();
+  /** What decides whether it is evicted. From any thread, each number as of some moment. */
+  Holder holder() {
+    return new Holder(
+        client.id(), budget.takenBytes(), watch.secondsStill(), memory.isMidRequest());
   }
 
-  /**
-   * For how long it has been the client's turn, and nothing has moved. From any thread, as of some
-   * moment.
-   */
-  int secondsStill() {
-    return watch.secondsStill();
+  @Override
+  public boolean reserveState(long bytes) {
+    return memory.reserveState(bytes);
   }
 
   /** Bytes have arrived. */
@@ -234,6 +233,7 @@ final class Session implements SessionTurn.Host {
   @Override
   public void onBlocked() {
     commands.onBlocked();
+    count();
     review();
   }
 
@@ -259,7 +259,7 @@ final class Session implements SessionTurn.Host {
   @Override
   public void evict(long replyBytes) {
     metrics.connectionsEvicted.inc();
-    long bytes = takenBytes() + replyBytes;
+    long bytes = budget.takenBytes() + replyBytes;
     breakOff("takes " + bytes + " bytes and memory is short (clients.max-memory)");
   }
 
@@ -394,7 +394,8 @@ final class Session implements SessionTurn.Host {
     commands.reportSlow(slowMillis);
     rescueIfStuck();
     boolean hasCommands = replies.first() != null;
-    String reason = watch.onSecond(hasCommands, client.isSubscribed());
+    String reason =
+        watch.onSecond(hasCommands, client.transaction().sizeBytes(), client.isSubscribed());
     memory.onSecond(watch.silentMillis(), awaited);
     pushes.onSecond();
     if (reason != null && !isClosing()) {

@@ -4,6 +4,7 @@ import io.cartwheel.resp.server.dispatch.ClientState;
 import io.cartwheel.resp.server.dispatch.PausedCall;
 import io.cartwheel.resp.server.dispatch.SessionReplies;
 import io.cartwheel.resp.server.flow.ClientMemory;
+import io.cartwheel.resp.server.flow.Eviction.Holder;
 import io.cartwheel.resp.server.flow.SessionBudget;
 import io.cartwheel.resp.server.flow.Wakeup;
 import io.cartwheel.resp.server.io.SessionInput;
@@ -30,6 +31,7 @@ final class SessionMemory {
   final Parts parts;
   private volatile long executingBytes;
   private volatile long pinnedBytes;
+  private volatile boolean isMidRequest;
 
   SessionMemory(SessionBudget budget, Parts parts) {
     this.budget = budget;
@@ -68,8 +70,17 @@ final class SessionMemory {
     return pinnedBytes;
   }
 
+  /** As {@link Holder#isMidRequest}, as of the last second. From any thread. */
+  boolean isMidRequest() {
+    return isMidRequest;
+  }
+
   private long smallBytes() {
-    long callBytes = parts.replies.wordBytes() + parts.replies.replyBytes();
+    long callBytes =
+        parts.replies.wordBytes()
+            - blockedBytes()
+            + parts.replies.replyBytes()
+            + parts.client.transaction().sizeBytes();
     return parts.input.smallBytes()
         + parts.input.freeBytes()
         + Math.min(callBytes, SessionBudget.HOLDING_BYTES);
@@ -77,24 +88,33 @@ final class SessionMemory {
 
   /** Reports what it holds now. */
   void count() {
-    ClientState client = parts.client;
+    long blockedBytes = blockedBytes();
+    budget.countState(parts.client.stateBytes() + blockedBytes);
     budget.count(
         parts.input.queryBytes()
             + parts.input.freeBytes()
             + parts.input.undecryptedBytes()
             + wordBytes()
+            - blockedBytes
             + parts.pushes.waitingBytes()
             + parts.replies.replyBytes()
             + parts.output.ownBytes()
-            + client.subscriptions().sizeBytes()
-            + client.tracker().sizeBytes()
-            + client.ledger().extraBytes()
-            + client.transaction().watchedBytes()
-            + client.transaction().sizeBytes());
+            + parts.client.transaction().sizeBytes());
     parts.pushes.count();
     if (hasUsedOverdraft() && parts.replies.first() == null) {
       budget.repay();
     }
+  }
+
+  /** As {@link io.cartwheel.resp.command.session.Client#reserveState}. */
+  boolean reserveState(long bytes) {
+    budget.countState(parts.client.stateBytes() + blockedBytes());
+    return budget.takeState(bytes);
+  }
+
+  /** The words of a blocked command count as state, because they may stay for ever. */
+  private long blockedBytes() {
+    return parts.client.blocking().isOn() ? parts.replies.firstWordBytes() : 0;
   }
 
   /** Whether the request is complete for which it has got the overdraft. */
@@ -124,7 +144,14 @@ final class SessionMemory {
       count();
       return !budget.isDebtor();
     }
-    return !parts.client.transaction().isOpen() || !budget.holdsLongRequest() || budget.mayExtend();
+    return !parts.client.transaction().isOpen() || mayExtendTransaction();
+  }
+
+  /** A short MULTI needs the overdraft only once the memory is full. */
+  private boolean mayExtendTransaction() {
+    return parts.input.queryBytes() == 0
+        || (!budget.holdsLongRequest() && budget.mayGrow(parts.client.transaction().sizeBytes()))
+        || budget.mayExtend();
   }
 
   boolean mayRead() {
@@ -147,10 +174,15 @@ final class SessionMemory {
     long collectedBytes = budget.isDebtor() ? budget.promisedBytes() : 0;
     executingBytes = parts.replies.isExecuting() ? parts.replies.wordBytes() + collectedBytes : 0;
     if (budget.isDebtor() && executingBytes == 0 && silentMillis >= SILENT_MILLIS) {
-      budget.repay();
+      budget.forfeit();
     }
-    // Part of a TLS record arrives without any other event.
-    if (parts.input.undecryptedBytes() > 0) {
+    boolean isOwedNothing = parts.replies.first() == null;
+    isMidRequest = isOwedNothing && incompleteBytes() + parts.input.queryBytes() > 0;
+    if (parts.client.ledger().extraBytes() > 0 && budget.isStateCrowded()) {
+      parts.client.ledger().onMemoryShort(isOwedNothing);
+      count();
+    } else if (parts.input.undecryptedBytes() > 0) {
+      // Part of a TLS record arrives without any other event.
       count();
     }
   }

@@ -8,6 +8,7 @@ import io.cartwheel.resp.server.control.Pause;
 import io.cartwheel.resp.server.dispatch.ClientState;
 import io.cartwheel.resp.server.flow.ClientBudget;
 import io.cartwheel.resp.server.flow.ClientMemory;
+import io.cartwheel.resp.server.flow.CrowdEviction;
 import io.cartwheel.resp.server.flow.Eviction;
 import io.cartwheel.resp.server.flow.Eviction.Holder;
 import io.cartwheel.resp.server.flow.RecentMaximum;
@@ -26,6 +27,7 @@ final class SessionRegistry implements Clients {
   private final ClientBudget budget;
   private final Pause pause;
   private final Eviction eviction = new Eviction();
+  private final CrowdEviction crowds = new CrowdEviction();
   private final RecentMaximum input = new RecentMaximum();
   private final RecentMaximum output = new RecentMaximum();
 
@@ -137,19 +139,31 @@ final class SessionRegistry implements Clients {
     output.sample(mostOutput);
     budget.onSecond(pinnedBytes);
     eviction.onExecuting(mostExecuting);
-    if (eviction.onSecond(budget.lackingBytes(), budget.served())) {
-      List<Holder> holders =
-          sessions.values().stream()
-              .filter(session -> !session.client().isNoEvict())
-              .map(s -> new Holder(s.client().id(), s.takenBytes(), s.secondsStill()))
-              .toList();
-      for (Holder holder : eviction.choose(budget.lackingBytes(), holders)) {
-        Session session = sessions.get(holder.id());
-        if (session != null) {
-          session.evict();
-        }
-      }
+    boolean isStalled = eviction.onSecond(budget.lackingBytes(), budget.served());
+    boolean isShort = crowds.onSecond(budget.isShort(), budget.overdraft(), mostExecuting);
+    if (isStalled || isShort) {
+      evict(isStalled);
     }
+  }
+
+  /** A crowd goes first, because the others may have stalled only for lack of its memory. */
+  private void evict(boolean isStalled) {
+    List<Holder> holders =
+        sessions.values().stream()
+            .filter(session -> !session.client().isNoEvict())
+            .map(Session::holder)
+            .toList();
+    List<Holder> victims = crowds.choose(budget.workBytes(), holders);
+    if (victims.isEmpty() && isStalled) {
+      victims = eviction.choose(budget.lackingBytes(), holders);
+    }
+    if (victims.stream().filter(Holder::isMidRequest).count() > 1) {
+      budget.preferNewest();
+    }
+    victims.stream()
+        .map(victim -> sessions.get(victim.id()))
+        .filter(Objects::nonNull)
+        .forEach(Session::evict);
   }
 
   @Override

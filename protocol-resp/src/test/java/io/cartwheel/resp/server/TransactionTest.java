@@ -321,7 +321,9 @@ class TransactionTest {
       for (int i = 0; i < 2_000 && !last.startsWith("-"); i++) {
         last = other.send("WATCH {k}" + "x".repeat(900) + i + "\r\n").line();
       }
-      assertEquals("-ERR too many keys are watched", last);
+      assertEquals(
+          "-ERR too many keys are watched: the state of all connections may take half of clients.max-memory",
+          last);
       other.send("MULTI\r\nEXEC\r\n").expect("+OK\r\n*-1\r\n");
     }
   }

@@ -22,6 +22,9 @@ final class CombinedRun {
   private static final long CACHE_BYTES = 600;
   private static final int RACKS = 3;
 
+  /** One seed in so many has a {@link CrowdPhase}. */
+  private static final int CROWD_PERIOD = 5;
+
   /** The load is most of a run's cost, and many seeds find more than a few dense ones. */
   private static final int BURSTS_PER_TURN = 3;
 
@@ -135,6 +138,9 @@ final class CombinedRun {
     carry(copies);
     if (copies.isDeterministic()) {
       ClientOracles.demandNothingLeft(first);
+      if (combination.seed() % CROWD_PERIOD == 1) {
+        CrowdPhase.run(first);
+      }
       LastingPhase.run(first);
     }
     return new Result(first.report(), happened, crossed);

@@ -181,6 +181,10 @@ final class LoneFrontEnd {
       socket.atServer(socket::close);
     }
 
+    boolean isConnected() {
+      return socket.isOpen();
+    }
+
     boolean isAnswered() {
       return expected.isEmpty();
     }

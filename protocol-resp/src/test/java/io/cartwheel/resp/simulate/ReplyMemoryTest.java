@@ -142,7 +142,7 @@ class ReplyMemoryTest {
     node.time.advanceMillis(100);
     IntStream.range(0, 70).forEach(i -> halfwayClient());
 
-    assertTrue(node.time.runUntil(() -> node.count("connections.evicted") == 1, 10_000));
+    assertTrue(node.time.runUntil(() -> !large.isConnected(), 10_000));
   }
 
   @Test

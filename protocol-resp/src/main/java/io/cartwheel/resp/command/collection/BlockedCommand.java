@@ -127,8 +127,9 @@ final class BlockedCommand {
   }
 
   private void start() {
-    if (WaitLimits.mayRefuse(updates) && waitQueues().isFull()) {
-      answer(WaitLimits.NO_CLIENT_MEMORY);
+    Reply.Error refusal = WaitLimits.refusalOf(updates, waitQueues().memory());
+    if (refusal != null) {
+      answer(refusal);
     } else if (demand.readsAllKeys()
         && (updates.isAcrossSlots || updates.needsTransaction(updates.keys))) {
       submit(updates.whole(), this::onAllRead);

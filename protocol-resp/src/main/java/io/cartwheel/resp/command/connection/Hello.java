@@ -60,10 +60,9 @@ final class Hello {
               + " <proto> AUTH <user> <pass> option can be used to authenticate the client and"
               + " select the RESP protocol version at the same time");
     }
-    if (name != null) {
-      call.client().name(Args.text(name));
-    }
-    return null;
+    return name != null && ClientName.set(call.client(), name) instanceof Reply.Error refusal
+        ? refusal
+        : null;
   }
 
   private static Reply greeting(Call call, int version) {

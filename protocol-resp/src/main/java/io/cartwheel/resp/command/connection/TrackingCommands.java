@@ -12,6 +12,7 @@ import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.push.StateBudget;
 import io.cartwheel.resp.push.Tracker;
 import io.cartwheel.resp.push.TrackingMode;
 import io.cartwheel.resp.push.TrackingMode.Choice;
@@ -52,7 +53,13 @@ final class TrackingCommands {
     TrackingOptions options = new TrackingOptions(call);
     if (Args.is(call.arg(2), "on")) {
       TrackingMode mode = options.after(tracker.mode());
-      return new Plan.Task(done -> tracker.begin(mode, () -> done.accept(Reply.OK)));
+      return new Plan.Task(done -> {
+        if (call.client().reserveState(tracker.growthBytes(mode))) {
+          tracker.begin(mode, () -> done.accept(Reply.OK));
+        } else {
+          done.accept(StateBudget.refusal("too many tracked prefixes"));
+        }
+      });
     }
     if (!Args.is(call.arg(2), "off")) {
       throw new ReplyException(Arguments.SYNTAX_ERROR);

@@ -166,6 +166,18 @@ public final class WriteLedger {
     }
   }
 
+  /**
+   * Keeps fewer keys by name, which only makes the next wait longer.
+   *
+   * @param isIdle whether no wait can be under way; otherwise the next write drops the keys
+   */
+  public synchronized void onMemoryShort(boolean isIdle) {
+    budgetBytes = LITTLE_BYTES;
+    if (isIdle) {
+      shrinkTo(LITTLE_BYTES);
+    }
+  }
+
   /** The fewest owners known to have stored, or synced, any write; or {@link #NO_WRITES}. */
   public synchronized int fewestOwners(boolean onDisk) {
     int fewest = NO_WRITES;

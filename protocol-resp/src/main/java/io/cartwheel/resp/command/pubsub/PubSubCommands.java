@@ -17,6 +17,8 @@ import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.Channels;
 import io.cartwheel.resp.push.Channels.Kind;
 import io.cartwheel.resp.push.ClusterChannels;
+import io.cartwheel.resp.push.StateBudget;
+import io.cartwheel.resp.push.Subscriptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -134,8 +136,14 @@ public final class PubSubCommands {
   private static Plan subscribe(Call call, Kind kind) {
     ClusterBus notices = call.services().switchboard().notices();
     return new Plan.Task(done -> {
-      Reply confirmations = call.client().subscriptions().subscribe(kind, names(call));
-      notices.announceSubscriber(() -> done.accept(confirmations));
+      Subscriptions subscriptions = call.client().subscriptions();
+      List<String> names = names(call);
+      if (call.client().reserveState(subscriptions.growthBytes(kind, names))) {
+        Reply confirmations = subscriptions.subscribe(kind, names);
+        notices.announceSubscriber(() -> done.accept(confirmations));
+      } else {
+        done.accept(StateBudget.refusal("too many subscriptions"));
+      }
     });
   }
 

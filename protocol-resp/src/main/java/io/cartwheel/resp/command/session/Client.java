@@ -50,12 +50,20 @@ public interface Client extends Origin {
   /** Runs a task on the connection's loop, at once if this is that loop. From any thread. */
   void run(Runnable task);
 
+  /**
+   * Asks the {@link io.cartwheel.resp.push.StateBudget} whether the connection may keep so many
+   * more bytes. If so, the caller must add them to the connection at once.
+   */
+  boolean reserveState(long bytes);
+
   /** Empty for none. */
   String name();
 
   void name(String name);
 
-  /** One of CLIENT SETINFO's attributes, {@code lib-name} or {@code lib-ver}. */
+  /** One of CLIENT SETINFO's attributes, {@code lib-name} or {@code lib-ver}; empty for none. */
+  String libraryInfo(String attribute);
+
   void libraryInfo(String attribute, String value);
 
   /** CLIENT REPLY. */

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,6 +70,7 @@ public final class Transaction {
   }
 
   private final long maxBytes;
+  private final LongPredicate reserveState;
   private final WatchRetries retries = new WatchRetries();
   private List<Command> commands = new ArrayList<>();
   private WatchedKeys watched = new WatchedKeys(retries);
@@ -81,9 +83,11 @@ public final class Transaction {
 
   /**
    * @param maxBytes of all commands of a transaction
+   * @param reserveState whether the connection may keep so many more bytes of watched keys
    */
-  public Transaction(long maxBytes) {
+  public Transaction(long maxBytes, LongPredicate reserveState) {
     this.maxBytes = maxBytes;
+    this.reserveState = reserveState;
   }
 
   /** Whether MULTI was sent, and neither EXEC, DISCARD nor RESET since. */
@@ -153,7 +157,7 @@ public final class Transaction {
     if (isOpen()) {
       return new Block(true, false, List.of(), new WatchedKeys(retries), 0);
     }
-    return new Block(false, !watched.expect(keys, maxBytes), List.of(), watched, 0);
+    return new Block(false, !watched.expect(keys, reserveState), List.of(), watched, 0);
   }
 
   /** The watched keys, if one of these is among them; else null. */

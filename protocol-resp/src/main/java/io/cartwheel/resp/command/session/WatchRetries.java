@@ -3,7 +3,6 @@ package io.cartwheel.resp.command.session;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.cartwheel.cluster.ring.Key;
-import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -24,13 +23,15 @@ final class WatchRetries {
   /** A reservation may last so many times as long as the attempt that has failed. */
   private static final int HOLD_FACTOR = 2;
 
-  private @Nullable Key lastFailed;
+  /** The hash of a key, so that an idle connection keeps no name. */
+  private @Nullable Integer lastFailed;
+
   private int failures;
   private int reservationsLeft;
   private long holdMillis;
 
   boolean isStarving(Key first) {
-    return reservationsLeft > 0 && Objects.equals(first, lastFailed);
+    return reservationsLeft > 0 && hasFailedLast(first);
   }
 
   /** Counts a reservation, and returns how long it may last. */
@@ -43,7 +44,7 @@ final class WatchRetries {
    * @param attemptNanos from WATCH to the end of EXEC
    */
   void onFailed(Key first, long attemptNanos) {
-    lastFailed = first;
+    lastFailed = first.hashCode();
     failures = Math.min(FAILURES, failures + 1);
     reservationsLeft = failures == FAILURES ? RESERVATIONS : 0;
     holdMillis = 1 + NANOSECONDS.toMillis(HOLD_FACTOR * attemptNanos);
@@ -51,9 +52,13 @@ final class WatchRetries {
 
   /** A transaction has succeeded without a reservation. */
   void onSucceeded(Key first) {
-    if (Objects.equals(first, lastFailed)) {
+    if (hasFailedLast(first)) {
       lastFailed = null;
       failures = 0;
     }
+  }
+
+  private boolean hasFailedLast(Key first) {
+    return lastFailed != null && lastFailed == first.hashCode();
   }
 }

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** The keys that a connection watches, and what was there when it began to. */
@@ -49,20 +50,26 @@ public final class WatchedKeys {
   /**
    * These are about to be read. On the connection's loop.
    *
-   * @return false if all together would take more than {@code maxBytes}
+   * @return false if there is no memory for them; none is added then
    */
-  boolean expect(List<Key> more, long maxBytes) {
+  boolean expect(List<Key> more, LongPredicate reserveState) {
+    long newBytes = 0;
     for (Key key : more) {
-      long bytes = keys.contains(key) ? 0 : KEY_OVERHEAD_BYTES + key.bytes().length;
-      if (sizeBytes + bytes > maxBytes) {
-        isSpoilt = true;
-        return false;
-      }
-      keys.add(key);
-      unread.incrementAndGet();
-      sizeBytes += bytes;
+      newBytes += keys.contains(key) ? 0 : sizeOf(key);
     }
+    if (!reserveState.test(newBytes)) {
+      isSpoilt = true;
+      return false;
+    }
+    for (Key key : more) {
+      sizeBytes += keys.add(key) ? sizeOf(key) : 0;
+    }
+    unread.addAndGet(more.size());
     return true;
+  }
+
+  private static long sizeOf(Key key) {
+    return KEY_OVERHEAD_BYTES + key.bytes().length;
   }
 
   /** About how many bytes they take. On the connection's loop. */

@@ -16,6 +16,7 @@ import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.command.update.SliceQuery;
 import io.cartwheel.resp.command.update.VersionedQuery;
 import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.push.StateBudget;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
@@ -108,7 +109,7 @@ public final class TransactionCommands {
       return new Plan.Local(() -> Reply.err("WATCH inside MULTI is not allowed"));
     }
     if (block.isRefused()) {
-      return new Plan.Local(() -> Reply.err("too many keys are watched"));
+      return new Plan.Local(() -> StateBudget.refusal("too many keys are watched"));
     }
     WatchedKeys watched = block.watched();
     if (!watched.wantsReservation()) {

@@ -80,7 +80,7 @@ public final class ClientState implements Client, Receiver {
    */
   public ClientState(Connection connection, Identity identity, long transactionBytes) {
     this.connection = connection;
-    this.transaction = new Transaction(transactionBytes);
+    this.transaction = new Transaction(transactionBytes, connection::reserveState);
     this.services = connection.services();
     this.identity = identity;
     this.ledger = new WriteLedger(services.coordinator());
@@ -253,6 +253,22 @@ public final class ClientState implements Client, Receiver {
   }
 
   @Override
+  public boolean reserveState(long bytes) {
+    return connection.reserveState(bytes);
+  }
+
+  /** About how much it keeps between its commands. */
+  public long stateBytes() {
+    return subscriptions.sizeBytes()
+        + tracker.sizeBytes()
+        + ledger.extraBytes()
+        + transaction.watchedBytes()
+        + name.length()
+        + libraryName.length()
+        + libraryVersion.length();
+  }
+
+  @Override
   public String name() {
     return name;
   }
@@ -273,6 +289,11 @@ public final class ClientState implements Client, Receiver {
 
   boolean hasLibraryInfo() {
     return !libraryName.isEmpty() || !libraryVersion.isEmpty();
+  }
+
+  @Override
+  public String libraryInfo(String attribute) {
+    return attribute.equals("lib-name") ? libraryName : libraryVersion;
   }
 
   @Override

@@ -44,6 +44,9 @@ public interface Connection {
   /** Reports how much memory it takes now. */
   void count();
 
+  /** As {@link io.cartwheel.resp.command.session.Client#reserveState}. */
+  boolean reserveState(long bytes);
+
   /** CLIENT REPLY. */
   void onReplyMode(ReplyMode mode);
 

@@ -230,7 +230,6 @@ public final class SessionCommands {
     PendingCall call = replies.blocked();
     if (call != null && call.budgetBytes > 0) {
       running.budget.release(call);
-      connection.count();
     }
   }
 

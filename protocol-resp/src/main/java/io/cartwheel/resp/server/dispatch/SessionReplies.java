@@ -268,6 +268,12 @@ public final class SessionReplies {
     return wordBytes;
   }
 
+  /** The part of that which belongs to the oldest command. */
+  public long firstWordBytes() {
+    PendingCall first = first();
+    return first == null ? 0 : first.bytes;
+  }
+
   /** How many bytes the replies take that wait for earlier ones. */
   public long replyBytes() {
     return replyBytes;

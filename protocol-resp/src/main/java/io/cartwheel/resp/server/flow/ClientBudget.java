@@ -3,7 +3,10 @@ package io.cartwheel.resp.server.flow;
 import io.cartwheel.cluster.memory.MemoryUse;
 import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.resp.push.ClientsMemory;
+import io.cartwheel.resp.push.StateBudget;
 import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Room in this node's memory for everything that its clients make it keep: what they have sent, the
  * words of their commands, and replies until the clients have taken them. There is one for all
- * loops. Safe for use by all threads.
+ * loops. What connections keep between their commands has a {@link StateBudget}, and the rules
+ * below divide the rest. Safe for use by all threads.
  *
  * <p>Small things are counted once they are there, by each loop on its own, and reported here in
  * steps. A connection may go on as long as it has taken less than twice what is left ({@link
@@ -64,13 +68,17 @@ public final class ClientBudget implements ClientsMemory {
     void onCapacity(long bytes);
   }
 
-  private record Waiting(Taker taker, long bytes, long ownBytes) {}
+  private record Waiting(Taker taker, long bytes, long ownBytes, long arrival) {}
 
   private record Growing(Object holder, Waiting asked) {}
 
   private final LongSupplier maxBytes;
   private final NodeMemory total;
+  private final StateBudget state;
+
+  /** Of requests and replies. */
   private final AtomicLong takenBytes = new AtomicLong();
+
   private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
   private final ArrayDeque<Growing> growing = new ArrayDeque<>();
   private volatile boolean anyWaits;
@@ -82,6 +90,9 @@ public final class ClientBudget implements ClientsMemory {
   private volatile long served;
 
   private long servedAtSecond;
+  private long arrivals;
+  private long repaid;
+  private long forfeited;
 
   /** Zero unless the queue has stood still during the last second. */
   private long pinnedBytes;
@@ -92,7 +103,8 @@ public final class ClientBudget implements ClientsMemory {
   public ClientBudget(LongSupplier maxBytes, NodeMemory total) {
     this.maxBytes = maxBytes;
     this.total = total;
-    total.register(MemoryUse.CLIENTS, takenBytes::get);
+    this.state = new StateBudget(maxBytes);
+    total.register(MemoryUse.CLIENTS, this::takenBytes);
   }
 
   @Override
@@ -102,12 +114,28 @@ public final class ClientBudget implements ClientsMemory {
 
   @Override
   public long takenBytes() {
-    return takenBytes.get();
+    return takenBytes.get() + state.takenBytes();
+  }
+
+  @Override
+  public StateBudget state() {
+    return state;
+  }
+
+  /** The memory for requests and replies. */
+  public long workBytes() {
+    return state.restBytes();
+  }
+
+  /** The part of that which long things may fill. */
+  private long longBytes() {
+    long workBytes = workBytes();
+    return workBytes - workBytes / SMALL_SHARE;
   }
 
   /** Whether a connection that has taken this much may take more, little by little. */
   public boolean mayGrow(long ownBytes) {
-    return ownBytes <= LITTLE_BYTES || ownBytes < GREED * (maxBytes() - takenBytes.get());
+    return ownBytes <= LITTLE_BYTES || ownBytes < GREED * (workBytes() - takenBytes.get());
   }
 
   /**
@@ -116,7 +144,7 @@ public final class ClientBudget implements ClientsMemory {
    * @param freedBytes taken, but about to be given back
    */
   boolean isOverrun(long freedBytes) {
-    return takenBytes.get() - freedBytes - maxBytes() > maxBytes() / 2;
+    return takenBytes.get() - freedBytes - workBytes() > maxBytes() / 2;
   }
 
   /** This much more has been taken, whether or not there was room; given back if it is negative. */
@@ -145,7 +173,7 @@ public final class ClientBudget implements ClientsMemory {
   synchronized boolean take(long bytes, long ownBytes, Taker taker) {
     // Set before looking at what is taken: whoever gives back later sees it, and looks here.
     anyWaits = true;
-    Waiting asked = new Waiting(taker, bytes, ownBytes);
+    Waiting asked = new Waiting(taker, bytes, ownBytes, ++arrivals);
     boolean fits = waiting.isEmpty() && fits(asked, 0);
     if (fits) {
       takenBytes.addAndGet(bytes);
@@ -164,7 +192,7 @@ public final class ClientBudget implements ClientsMemory {
    */
   synchronized boolean takeMore(Object holder, long bytes, long heldBytes, Taker taker) {
     anyWaits = true;
-    Growing request = new Growing(holder, new Waiting(taker, bytes, heldBytes));
+    Growing request = new Growing(holder, new Waiting(taker, bytes, heldBytes, ++arrivals));
     boolean isAdmitted = admit(request);
     if (isAdmitted) {
       takenBytes.addAndGet(bytes);
@@ -178,7 +206,7 @@ public final class ClientBudget implements ClientsMemory {
   /** Whether a request may grow; gives it the overdraft if it needs that, and can have it. */
   private boolean admit(Growing request) {
     Waiting asked = request.asked;
-    boolean isLarge = asked.ownBytes > maxBytes() / LARGE_SHARE;
+    boolean isLarge = asked.ownBytes > workBytes() / LARGE_SHARE;
     // Large requests could keep the guarantee full for good, and starve those that hold nothing
     // yet.
     if (isLarge ? (waiting.isEmpty() && fitsGuarantee(asked.bytes)) : fits(asked, 0)) {
@@ -186,7 +214,7 @@ public final class ClientBudget implements ClientsMemory {
     }
     // Debtors that fall silent pass the overdraft on, and must not pile up.
     long othersBytes = takenBytes.get() - Math.max(asked.ownBytes, pinnedBytes);
-    if (debtor == null && othersBytes - maxBytes() / SMALL_SHARE <= maxBytes()) {
+    if (debtor == null && othersBytes - workBytes() / SMALL_SHARE <= workBytes()) {
       debtor = request.holder;
     }
     return isDebtor(request.holder);
@@ -199,14 +227,39 @@ public final class ClientBudget implements ClientsMemory {
   /** Passes the overdraft on, if this holder has it. */
   synchronized void repay(Object holder) {
     if (isDebtor(holder)) {
+      repaid++;
       debtor = null;
       serve();
     }
   }
 
+  /** The same for a holder whose client has fallen silent. */
+  synchronized void forfeit(Object holder) {
+    if (isDebtor(holder)) {
+      forfeited++;
+      debtor = null;
+      serve();
+    }
+  }
+
+  public synchronized CrowdEviction.Overdraft overdraft() {
+    return new CrowdEviction.Overdraft(!growing.isEmpty(), debtor != null, repaid, forfeited);
+  }
+
+  /**
+   * Serves the latest arrivals first (adaptive LIFO). Clients that have announced long words can
+   * only be found silent one memoryful at a time, and thousands more of them may be in the queue.
+   */
+  public synchronized void preferNewest() {
+    List<Waiting> newestFirst =
+        waiting.stream().sorted(Comparator.comparingLong(Waiting::arrival).reversed()).toList();
+    waiting.clear();
+    waiting.addAll(newestFirst);
+  }
+
   /** Whether so many more bytes stay within the part that needs no asking. */
   boolean fitsGuarantee(long bytes) {
-    return takenBytes.get() + bytes <= maxBytes() / GUARANTEED_SHARE;
+    return takenBytes.get() + bytes <= workBytes() / GUARANTEED_SHARE;
   }
 
   private boolean fitsTotal(long bytes) {
@@ -227,7 +280,7 @@ public final class ClientBudget implements ClientsMemory {
   public boolean takeAhead(long bytes) {
     boolean fits =
         !anyWaits
-            && takenBytes.get() + bytes <= maxBytes() / 2
+            && takenBytes.get() + bytes <= workBytes() / 2
             && (fitsGuarantee(bytes) || fitsTotal(bytes));
     if (fits) {
       takenBytes.addAndGet(bytes);
@@ -275,7 +328,7 @@ public final class ClientBudget implements ClientsMemory {
   }
 
   private boolean fits(Waiting asked, long ignoredBytes) {
-    long most = maxBytes() - maxBytes() / SMALL_SHARE;
+    long most = longBytes();
     long taken = takenBytes.get();
     long othersBytes = taken - Math.max(asked.ownBytes, ignoredBytes);
     return (taken + asked.bytes <= most || othersBytes <= most / 2)
@@ -299,6 +352,11 @@ public final class ClientBudget implements ClientsMemory {
     return served;
   }
 
+  /** Whether somebody waits for room, or no long thing would get any. */
+  public boolean isShort() {
+    return anyWaits || takenBytes.get() > longBytes();
+  }
+
   /**
    * How much room is lacking: what has been taken beyond the limit, and what those who wait want.
    */
@@ -307,6 +365,6 @@ public final class ClientBudget implements ClientsMemory {
     for (Growing request : growing) {
       wanted += fits(request.asked, 0) ? 0 : request.asked.bytes;
     }
-    return Math.max(0, takenBytes.get() - maxBytes()) + wanted;
+    return Math.max(0, takenBytes.get() - (wanted > 0 ? longBytes() : workBytes())) + wanted;
   }
 }

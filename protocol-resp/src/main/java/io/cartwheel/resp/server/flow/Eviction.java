@@ -22,7 +22,7 @@ public final class Eviction {
    */
   static final int SHORT_SECONDS = 20;
 
-  /** Closing a connection that keeps less would help nobody. */
+  /** Closing one connection that keeps less would help nobody; see {@link CrowdEviction}. */
   static final long LEAST_BYTES = 64 * 1024;
 
   /**
@@ -30,8 +30,13 @@ public final class Eviction {
    *
    * @param bytes how many it keeps
    * @param secondsStill for how long it has been its client's turn, and nothing has moved
+   * @param isMidRequest whether it has an incomplete command or an open MULTI, and is owed no reply
    */
-  public record Holder(long id, long bytes, int secondsStill) {}
+  public record Holder(long id, long bytes, int secondsStill, boolean isMidRequest) {
+    boolean isStill() {
+      return secondsStill >= STILL_SECONDS;
+    }
+  }
 
   private long servedThen;
   private int secondsShort;
@@ -67,7 +72,7 @@ public final class Eviction {
     List<Holder> chosen = new ArrayList<>();
     long lacking = lackingBytes;
     for (Holder holder : largestFirst) {
-      if (lacking > 0 && holder.secondsStill >= STILL_SECONDS) {
+      if (lacking > 0 && holder.isStill()) {
         chosen.add(holder);
         lacking -= holder.bytes;
       }

@@ -1,5 +1,6 @@
 package io.cartwheel.resp.server.flow;
 
+import io.cartwheel.resp.push.StateBudget;
 import io.cartwheel.resp.server.flow.ClientBudget.Taker;
 import java.util.function.LongSupplier;
 
@@ -28,6 +29,9 @@ public final class SessionBudget {
 
   /** The part of it that is for replies to come. */
   private long promisedBytes;
+
+  /** What it has in the {@link StateBudget}; no part of {@link #takenBytes}. */
+  private long stateBytes;
 
   /**
    * @param incompleteBytes of the command or MULTI that the client is still sending
@@ -104,6 +108,11 @@ public final class SessionBudget {
     scheduler.budget.repay(this);
   }
 
+  /** The same, because the client has fallen silent. */
+  public void forfeit() {
+    scheduler.budget.forfeit(this);
+  }
+
   /** As {@link ClientBudget#takeAhead}. */
   public boolean takeAhead(long bytes) {
     boolean found = scheduler.budget.takeAhead(bytes);
@@ -113,7 +122,7 @@ public final class SessionBudget {
 
   /** How much to reserve for a reply of this estimated length. */
   public long reservationFor(long expectedBytes, long maxValueBytes) {
-    long shareBytes = scheduler.budget.maxBytes() / RESERVED_SHARE;
+    long shareBytes = scheduler.budget.workBytes() / RESERVED_SHARE;
     return Math.min(expectedBytes, Math.max(shareBytes, maxValueBytes));
   }
 
@@ -165,7 +174,33 @@ public final class SessionBudget {
     scheduler.budget.forget(taker);
   }
 
-  /** Reports how much this connection keeps now. */
+  /** Reserves memory for more state until the next {@link #countState}, if there is room. */
+  public boolean takeState(long bytes) {
+    StateBudget state = scheduler.budget.state();
+    if (bytes <= 0 || stateBytes + bytes <= StateBudget.ALLOWANCE_BYTES) {
+      state.count(bytes);
+    } else if (!state.tryTake(bytes)) {
+      return false;
+    }
+    stateBytes += bytes;
+    return true;
+  }
+
+  /** As {@link StateBudget#isCrowded}. */
+  public boolean isStateCrowded() {
+    return scheduler.budget.state().isCrowded();
+  }
+
+  /** Reports how much state this connection keeps now. */
+  public void countState(long keptBytes) {
+    long change = (isClosed ? 0 : keptBytes) - stateBytes;
+    if (change != 0) {
+      stateBytes += change;
+      scheduler.budget.state().count(change);
+    }
+  }
+
+  /** Reports how much this connection's requests and replies take now. */
   public void count(long keptBytes) {
     long change = (isClosed ? 0 : keptBytes + promisedBytes) - takenBytes;
     if (change != 0) {
@@ -179,6 +214,7 @@ public final class SessionBudget {
     isClosed = true;
     forget(onTurn);
     count(0);
+    countState(0);
     scheduler.report();
     repay();
   }

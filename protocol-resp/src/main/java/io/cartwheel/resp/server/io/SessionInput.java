@@ -137,12 +137,16 @@ public final class SessionInput implements ClientBudget.Taker {
     return parsedAll;
   }
 
-  /** Whether part of a command has arrived, and the rest is up to the client. */
-  boolean isHalfACommand() {
+  /**
+   * Whether part of a request has arrived, and the rest is up to the client.
+   *
+   * @param queuedBytes of its open MULTI
+   */
+  boolean isHalfARequest(long queuedBytes) {
     return parsedAll
         && !paused
         && !ended
-        && decoder.queryBytes() + decoder.wordBytes() + undecryptedBytes() > 0;
+        && queuedBytes + decoder.queryBytes() + decoder.wordBytes() + undecryptedBytes() > 0;
   }
 
   /** Whether so much waits to be parsed that more would only take memory. */

@@ -5,9 +5,9 @@ import io.cartwheel.resp.command.ServerConfig;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether one client does its part: takes its replies, and completes a command that it has begun to
- * send. What counts is that its socket moves, however slowly. On the session's loop, except for
- * {@link #secondsStill}.
+ * Whether one client does its part: takes its replies, and completes a command or MULTI that it has
+ * begun to send. What counts is that its socket moves, however slowly. On the session's loop,
+ * except for {@link #secondsStill}.
  */
 public final class SessionWatchdog {
   private static final long MILLIS_PER_SECOND = 1000;
@@ -58,11 +58,12 @@ public final class SessionWatchdog {
    * A second has passed.
    *
    * @param hasCommands whether commands of the client are under way
+   * @param queuedBytes of its open MULTI
    * @return null, or why the client is to be disconnected
    */
-  public @Nullable String onSecond(boolean hasCommands, boolean isSubscribed) {
+  public @Nullable String onSecond(boolean hasCommands, long queuedBytes, boolean isSubscribed) {
     long moved = output.sentBytes() + input.readBytes();
-    boolean isItsTurn = output.isStuck() || (!hasCommands && input.isHalfACommand());
+    boolean isItsTurn = output.isStuck() || (!hasCommands && input.isHalfARequest(queuedBytes));
     secondsStill = isItsTurn && moved == movedAtSecond ? secondsStill + 1 : 0;
     secondsSilent = moved == movedAtSecond ? secondsSilent + 1 : 0;
     movedAtSecond = moved;
