@@ -71,6 +71,8 @@ final class AutoJoin {
     PartitionTable table = view.table();
     if (table != null) {
       isToReturn |= !hasSeenRing && hasStatus(Status.LEAVING);
+      // A leave that was called off no longer asks for a return.
+      isToReturn &= !hasStatus(Status.MEMBER);
       hasSeenRing = true;
       admitWaiting(view, table, nowNanos);
       restartOnceLeft(view, nowNanos);
@@ -151,7 +153,6 @@ final class AutoJoin {
   }
 
   private boolean hasStatus(Status status) {
-    return parts.bootstrap.seats().stream()
-        .anyMatch(seat -> seat.name().equals(self) && seat.status() == status);
+    return parts.bootstrap.ownStatus() == status;
   }
 }

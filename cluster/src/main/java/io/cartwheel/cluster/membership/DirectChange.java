@@ -17,10 +17,13 @@ import org.jspecify.annotations.Nullable;
  * The rules for a change of members that nobody reviews: an automatic join, or a member's own
  * leave. It skips the planning stage, and touches only its own seats. So it cannot commit what an
  * operator has planned, even if that plan is still on its way here, and several can be made at
- * once. On the control loop.
+ * once; {@link ConcurrentLeaves} keeps enough members then. On the control loop.
  */
 @NullMarked
 final class DirectChange {
+  private static final String CALLED_OFF =
+      "this member stays: with a change made at the same time, too few would remain";
+
   private final MembershipParts parts;
 
   DirectChange(MembershipParts parts) {
@@ -67,10 +70,17 @@ final class DirectChange {
     }
     String refusal = refusal(leaving);
     if (refusal == null) {
-      parts.gossip.enact(leaving, () -> done.accept(null));
+      parts.gossip.enact(leaving, () -> answerLater(done));
     } else {
       done.accept(refusal);
     }
+  }
+
+  /** A concurrent change normally arrives within a heartbeat, and may call the leave off. */
+  private void answerLater(Consumer<@Nullable String> done) {
+    parts.loop.schedule(
+        parts.settings.heartbeatIntervalMillis(),
+        () -> done.accept(parts.bootstrap.ownStatus() == Status.MEMBER ? CALLED_OFF : null));
   }
 
   static String names(List<MemberState> seats) {

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class MembershipEvents {
   private final MembershipParts parts;
   private final @Nullable AutoJoin autoJoin;
+  private final ConcurrentLeaves leaves;
 
   /** Set by {@link #start}. */
   @SuppressWarnings("NullAway.Init")
@@ -31,6 +32,7 @@ public final class MembershipEvents {
   MembershipEvents(MembershipParts parts, @Nullable AutoJoin autoJoin) {
     this.parts = parts;
     this.autoJoin = autoJoin;
+    this.leaves = new ConcurrentLeaves(parts);
   }
 
   /**
@@ -162,6 +164,7 @@ public final class MembershipEvents {
 
   private void onGossip(NodeName from, Control message) {
     parts.gossip.onMessage(from, message);
+    leaves.review();
     formIfPossible();
   }
 
@@ -204,6 +207,7 @@ public final class MembershipEvents {
       parts.links.send(
           peer, parts.bootstrap.identity().isCopy() ? parts.bootstrap.statement() : new AskTable());
     }
+    leaves.review();
     parts.gossip.change(() -> parts.bootstrap.leaveIfEmpty(held.isAllHandedOn()));
     parts.gossip.onTick();
     parts.convergence.onTick(parts.views.current(), held, now);

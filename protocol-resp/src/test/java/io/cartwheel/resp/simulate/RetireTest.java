@@ -15,10 +15,21 @@ import org.junit.jupiter.params.provider.ValueSource;
 @NullMarked
 @Tag("slow")
 class RetireTest extends ScalingFixture {
+  /** Enough for a member to have its ring on the disk. */
+  private static final int STORE_MILLIS = 30;
+
   private void retireFourth() {
     at(member(3)).expect("RING RETIRE", "+OK");
     awaitMembers(0, 3);
     pass(1_000);
+  }
+
+  /** Does not wait for the answer, by which time the handovers have begun. */
+  private void beginToRetireFourth() {
+    member(3).admin().retire(refusal -> {});
+    assertTrue(
+        simulation.time.runUntil(() -> statusAt(member(0), member(3)) == Status.LEAVING, 1_000));
+    pass(STORE_MILLIS);
   }
 
   private void assertStaysOutsideAfterARestart() {
@@ -56,7 +67,7 @@ class RetireTest extends ScalingFixture {
   @ValueSource(ints = {0, 1, 2, 3, 4, 5})
   void nodeThatIsStartedDuringItsLeave_completesIt_andJoinsAgain(int seed) {
     startWith(seed, 4);
-    at(member(3)).expect("RING RETIRE", "+OK");
+    beginToRetireFourth();
     worsenNetwork();
     if (seed < 4) {
       pass(seed * 150L);
@@ -77,8 +88,7 @@ class RetireTest extends ScalingFixture {
   @Test
   void nodeThatLosesItsDiskDuringItsLeave_completesIt_andJoinsAgain() {
     startWith(1, 4);
-    at(member(3)).expect("RING RETIRE", "+OK");
-    simulation.await("the leave", () -> statusAt(member(0), member(3)) == Status.LEAVING);
+    beginToRetireFourth();
 
     loseDisk(member(3));
     pass(3_000);

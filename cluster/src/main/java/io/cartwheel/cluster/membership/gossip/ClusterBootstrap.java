@@ -322,6 +322,12 @@ public final class ClusterBootstrap {
         && table.entries().stream().noneMatch(entry -> entry.names(seat.name()));
   }
 
+  /** Null for a gateway, and without a ring. */
+  public MemberState.@Nullable Status ownStatus() {
+    MemberState own = ring == null ? null : ring.get(self.name());
+    return own == null ? null : own.status();
+  }
+
   /** All nodes that are known, in order of their names. */
   public List<MemberState> seats() {
     return ring == null
