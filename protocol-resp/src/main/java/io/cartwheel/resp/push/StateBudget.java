@@ -59,13 +59,14 @@ public final class StateBudget {
     return takenBytes() > shareBytes() / 2;
   }
 
-  public boolean isFull() {
-    return takenBytes() > shareBytes();
+  /** Whether so many more bytes would stay within the share. */
+  public boolean fits(long bytes) {
+    return takenBytes() + bytes <= shareBytes();
   }
 
-  /** Whether the further quarter is used up too, which keeps workers going beside subscribers. */
-  public boolean isFullForBlocking() {
-    return takenBytes() > blockingShareBytes();
+  /** The same with a further quarter, which keeps workers going beside subscribers. */
+  public boolean fitsBlocked(long bytes) {
+    return takenBytes() + bytes <= blockingShareBytes();
   }
 
   /** What is left of the clients' memory for requests and replies; at least a quarter. */

@@ -112,11 +112,15 @@ final class BlockedCommand {
    */
   static Plan plan(Call call, List<Key> keys, CollectionUpdate command, Action.Parser parser) {
     Plan.Task waiting =
-        WaitLimits.areTooMany(keys)
-            ? new Plan.Task(to -> to.accept(WaitLimits.TOO_MANY_KEYS))
-            : new Plan.Task(to ->
-                new BlockedCommand(call, new AttemptUpdates(call, keys, command, parser), to)
-                    .start());
+        new Plan.Task(to -> {
+          Reply.Error refusal =
+              WaitLimits.refusalOf(keys, call.services().switchboard().waitQueues().memory());
+          if (refusal != null) {
+            to.accept(refusal);
+          } else {
+            new BlockedCommand(call, new AttemptUpdates(call, keys, command, parser), to).start();
+          }
+        });
     Demand demand = Objects.requireNonNull(command.action().demand());
     return new Plan.Waiting(
         waiting, new Plan.Write(keys, command, null, 0), SupplyQuery.of(call, keys, demand));
@@ -127,10 +131,7 @@ final class BlockedCommand {
   }
 
   private void start() {
-    Reply.Error refusal = WaitLimits.refusalOf(updates, waitQueues().memory());
-    if (refusal != null) {
-      answer(refusal);
-    } else if (demand.readsAllKeys()
+    if (demand.readsAllKeys()
         && (updates.isAcrossSlots || updates.needsTransaction(updates.keys))) {
       submit(updates.whole(), this::onAllRead);
     } else {

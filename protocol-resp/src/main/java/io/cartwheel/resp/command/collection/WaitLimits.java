@@ -20,7 +20,7 @@ final class WaitLimits {
   /** About what a key takes in the wait queues, besides its name. */
   private static final long KEY_BYTES = 640;
 
-  static final Reply.Error TOO_MANY_KEYS =
+  private static final Reply.Error TOO_MANY_KEYS =
       Reply.err("a blocking command takes at most " + MAX_KEYS + " keys of different slots");
 
   private static final Reply.Error NO_ROOM_FOR_MANY =
@@ -36,25 +36,19 @@ final class WaitLimits {
 
   private WaitLimits() {}
 
-  static boolean areTooMany(List<Key> keys) {
-    return keys.size() > MAX_KEYS && !SingleStep.shareCoordinator(keys);
-  }
-
-  /** The error for a command that has just joined the queues, or null if they have room for it. */
-  static Reply.@Nullable Error refusalOf(AttemptUpdates command, StateBudget memory) {
-    if (mayRefuse(command) && memory.isFull()) {
-      return NO_ROOM_FOR_MANY;
+  /** The error for a command on these keys, or null if it may join the queues. */
+  static Reply.@Nullable Error refusalOf(List<Key> keys, StateBudget memory) {
+    long bytes = 0;
+    for (Key key : keys) {
+      bytes += KEY_BYTES + key.bytes().length;
     }
-    return memory.isFullForBlocking() && sizeOf(command.keys) > StateBudget.ALLOWANCE_BYTES
-        ? NO_ROOM
-        : null;
+    if (keys.size() > MANY_KEYS && !SingleStep.shareCoordinator(keys)) {
+      return keys.size() > MAX_KEYS ? TOO_MANY_KEYS : memory.fits(bytes) ? null : NO_ROOM_FOR_MANY;
+    }
+    return bytes <= StateBudget.ALLOWANCE_BYTES || memory.fitsBlocked(bytes) ? null : NO_ROOM;
   }
 
-  private static long sizeOf(List<Key> keys) {
-    return keys.stream().mapToLong(key -> KEY_BYTES + key.bytes().length).sum();
-  }
-
-  /** Whether the command is refused as soon as its node or a coordinator is short of memory. */
+  /** Whether the command is refused if a coordinator is short of memory. */
   static boolean mayRefuse(AttemptUpdates command) {
     return command.isAcrossSlots && command.keys.size() > MANY_KEYS;
   }

@@ -143,7 +143,8 @@ public final class SessionIntake {
     Transaction transaction = client.transaction();
     List<Key> keys = call.spec().keysOf(call.argv(), call.database());
     if (!keys.isEmpty()) {
-      return new PendingCall(call, keys, transaction.watch(keys));
+      Transaction.Block watch = transaction.watch(keys);
+      return new PendingCall(call, watch.isRefused() ? List.of() : keys, watch);
     }
     Transaction.Block block = transaction.take();
     return new PendingCall(call, block.keys(), block);
