@@ -88,4 +88,12 @@ public interface StorageEngine extends BackingStore {
   default long progress() {
     return 0;
   }
+
+  /**
+   * How much free space the engine needs for logging deletes, besides {@link #compactionRoomBytes};
+   * 0 by default.
+   */
+  default long logRoomBytes() {
+    return 0;
+  }
 }

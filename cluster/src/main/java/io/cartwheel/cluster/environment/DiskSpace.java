@@ -15,18 +15,28 @@ public interface DiskSpace {
    */
   @Nullable Reading read();
 
-  /** The same disk with a reserve of at least {@code bytes}, unless its reserve is 0: none. */
-  default DiskSpace leaving(LongSupplier bytes) {
+  /**
+   * The same disk with a reserve for a compaction and for the deletes before it, unless its reserve
+   * is 0: none. Deletes get a quarter of the compaction's room, so that a large store is not
+   * compacted for every few megabytes of tombstones.
+   *
+   * @param leastDeletesBytes their room however small the store is
+   */
+  default DiskSpace leaving(LongSupplier compactionBytes, long leastDeletesBytes) {
     if (this == AMPLE) {
       return this;
     }
     return () -> {
-      long leastBytes = bytes.getAsLong();
+      long roomBytes = compactionBytes.getAsLong();
+      long deletesBytes = Math.max(leastDeletesBytes, roomBytes / 4);
       Reading reading = read();
       return reading == null || reading.leastFreeBytes == 0
           ? reading
           : new Reading(
-              reading.freeBytes, Math.max(reading.leastFreeBytes, leastBytes), leastBytes);
+              reading.freeBytes,
+              Math.max(reading.leastFreeBytes, roomBytes + deletesBytes),
+              roomBytes,
+              deletesBytes);
     };
   }
 
@@ -36,10 +46,11 @@ public interface DiskSpace {
    * @param freeBytes that can still be written
    * @param leastFreeBytes that are to be left free
    * @param compactionBytes the part of those that the engine needs to give space back
+   * @param deletesBytes a further part, which deletes may use between two compactions
    */
-  record Reading(long freeBytes, long leastFreeBytes, long compactionBytes) {
+  record Reading(long freeBytes, long leastFreeBytes, long compactionBytes, long deletesBytes) {
     public Reading(long freeBytes, long leastFreeBytes) {
-      this(freeBytes, leastFreeBytes, 0);
+      this(freeBytes, leastFreeBytes, 0, 0);
     }
   }
 }

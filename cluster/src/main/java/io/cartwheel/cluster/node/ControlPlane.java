@@ -62,7 +62,9 @@ final class ControlPlane {
     this.clock = HybridClock.unset(ports.clock());
     this.space =
         new FreeSpace(
-            ports.space().leaving(ports.engine()::compactionRoomBytes),
+            ports
+                .space()
+                .leaving(ports.engine()::compactionRoomBytes, ports.engine().logRoomBytes()),
             ports.engine()::waitingBytes,
             ports.io(),
             ports.control(),

@@ -71,6 +71,7 @@ final class LocalData {
             new StorageMetrics(metrics, ports.engine()),
             onFailure);
     disk.listen(control.space::onWritten);
+    disk.limitBy(control.space::admitsWrite);
     this.reclaimer =
         new Reclaimer(
             ports.engine(), control.space, ports.io(), ports.control(), ports.clock(), metrics);

@@ -10,14 +10,18 @@ import io.cartwheel.conformance.injection.FaultyCluster;
 import io.cartwheel.conformance.injection.SmallDisk;
 import io.cartwheel.conformance.kit.Await;
 import io.cartwheel.conformance.kit.RawClient;
+import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -28,6 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("faults")
 class DiskReclaimTest {
   private static final int VALUE_BYTES = 20_000;
+  private static final int PIPELINE = 500;
 
   private final SplittableRandom random = new SplittableRandom(1);
 
@@ -99,21 +104,71 @@ class DiskReclaimTest {
     }
   }
 
+  /** The tombstones are nearly as large as the store, and have two megabytes of room. */
+  @Test
+  void flushOfAFullDisk_pausesForCompactions_andEnds() throws IOException {
+    try (FaultyCluster faulty = FaultyCluster.prepare(1);
+        SmallDisk disk = SmallDisk.mount(faulty.node(0), "50m")) {
+      assumeTrue(disk != null, "skipped: mounting a small disk needs Linux and root");
+      faulty.startAll();
+      File directory = faulty.node(0).dataDirectory().toFile();
+      try (RawClient client = new RawClient(faulty.node(0).port(), 120_000)) {
+        fillWithSmallValues(client);
+        client.ask("RING", "COMPACT");
+        Await.until("the compaction", 60_000, () -> info(client).contains("storage_compacting:0"));
+        long roomBytes = sizeOf(directory, name -> name.endsWith(".sst")) + (2 << 20);
+        Files.write(
+            directory.toPath().resolve("ballast"),
+            new byte[(int) (directory.getUsableSpace() - roomBytes)]);
+
+        assertEquals("+OK", client.ask("FLUSHALL"));
+
+        assertEquals(":0", client.ask("DBSIZE"));
+        String log = faulty.node(0).log();
+        assertTrue(log.contains("engine takes no writes"), log);
+        assertFalse(log.contains("cannot reclaim"), log);
+      }
+    }
+  }
+
+  private void fillWithSmallValues(RawClient client) throws IOException {
+    boolean isFull = false;
+    while (!isFull) {
+      ByteArrayOutputStream sets = new ByteArrayOutputStream();
+      for (int i = 0; i < PIPELINE; i++) {
+        sets.writeBytes(RawClient.encode("SET", text(200), text(40)));
+      }
+      client.sendRaw(sets.toByteArray());
+      for (int i = 0; i < PIPELINE; i++) {
+        isFull |= client.read().startsWith("-MISCONF");
+      }
+    }
+  }
+
   private static String info(RawClient client) throws IOException {
     return client.call("INFO", "ring");
   }
 
-  /** Text that the engines' compression does not shorten. */
   private String value() {
-    byte[] bytes = new byte[VALUE_BYTES / 4 * 3];
+    return text(VALUE_BYTES);
+  }
+
+  /** Text that the engines' compression does not shorten. */
+  private String text(int length) {
+    byte[] bytes = new byte[length / 4 * 3];
     random.nextBytes(bytes);
     return Base64.getEncoder().encodeToString(bytes);
   }
 
   private static long sizeOf(File file) {
+    return sizeOf(file, name -> true);
+  }
+
+  private static long sizeOf(File file, Predicate<String> counts) {
     File[] children = file.listFiles();
-    return children == null
-        ? file.length()
-        : Arrays.stream(children).mapToLong(DiskReclaimTest::sizeOf).sum();
+    if (children == null) {
+      return counts.test(file.getName()) ? file.length() : 0;
+    }
+    return Arrays.stream(children).mapToLong(child -> sizeOf(child, counts)).sum();
   }
 }

@@ -376,7 +376,12 @@ public final class LoggedEngine implements StorageEngine {
   @Override
   public long compactionRoomBytes() {
     requireUsable();
-    return engine.compactionRoomBytes() + DELETES_ROOM_BYTES;
+    return engine.compactionRoomBytes();
+  }
+
+  @Override
+  public long logRoomBytes() {
+    return DELETES_ROOM_BYTES;
   }
 
   /** Gives everything to the engine, so that the next opening finds an empty log. */

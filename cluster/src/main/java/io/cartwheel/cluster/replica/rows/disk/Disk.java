@@ -21,6 +21,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
@@ -55,6 +56,7 @@ public final class Disk {
 
   private volatile long lastProgressNanos;
   private volatile LongConsumer onCommitted = bytes -> {};
+  private volatile BooleanSupplier hasRoom = () -> true;
 
   /** What {@link StorageEngine#progress} said when a batch was last refused. */
   private final AtomicLong progress = new AtomicLong();
@@ -93,6 +95,11 @@ public final class Disk {
   /** Sets who is told the size of each committed batch, on the loop that commits it. */
   public void listen(LongConsumer listener) {
     onCommitted = listener;
+  }
+
+  /** Sets who is asked before each commit; a batch that is not admitted is {@link #STALLED}. */
+  public void limitBy(BooleanSupplier admitsWrite) {
+    hasRoom = admitsWrite;
   }
 
   public boolean isBroken() {
@@ -386,7 +393,7 @@ public final class Disk {
     int rows = batch.size();
     int bytes = batch.end();
     try {
-      if (!engine.tryWrite(batch, Durability.BUFFERED)) {
+      if (!hasRoom.getAsBoolean() || !engine.tryWrite(batch, Durability.BUFFERED)) {
         long now = engine.progress();
         if (progress.getAndSet(now) != now) {
           lastProgressNanos = begun;

@@ -2,6 +2,7 @@ package io.cartwheel.cluster.replica.rows.disk;
 
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.environment.Backoff;
 import io.cartwheel.cluster.environment.DiskSpace;
 import io.cartwheel.cluster.environment.EventLoop;
 import java.util.concurrent.Executor;
@@ -14,8 +15,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Checks once a second, off the loops, whether the node's disk is low on space. While it is, the
  * node takes in no values, from clients or from peers, and goes on with everything else: deletes
- * need little room, and make some. A burst of writes can fill a disk within a second, so it also
- * checks whenever a part of the remaining room has been written.
+ * may use the reserve, up to the {@link WriteLimit}. A burst of writes can fill a disk within a
+ * second, so it also checks whenever a part of the remaining room has been written.
  */
 public final class FreeSpace {
   static final String FREE = "storage.disk.free";
@@ -35,11 +36,25 @@ public final class FreeSpace {
 
   private static final long MIN_ALLOWANCE_BYTES = 1 << 20;
 
+  /** Longer than a flush retries a stalled node, so that it ends. */
+  private static final long FIRST_PAUSE_MILLIS = 10_000;
+
+  private static final long MAX_PAUSE_MILLIS = 600_000;
+
   private final DiskSpace disk;
   private final LongSupplier waitingBytes;
   private final Executor io;
   private final EventLoop loop;
   private final LowWatermark water = new LowWatermark();
+  private final WriteLimit limit = new WriteLimit();
+  private volatile long limitBytes = Long.MAX_VALUE;
+  private volatile boolean isAtLimit;
+  private final Backoff creditPause = new Backoff(FIRST_PAUSE_MILLIS, MAX_PAUSE_MILLIS);
+
+  /** The position of a compaction whose credit is withheld, because the store has grown. */
+  private @Nullable Long withheldBytes;
+
+  private boolean isPausing;
   private volatile boolean low;
   private volatile long freeBytes = -1;
   private volatile long spareBytes;
@@ -85,9 +100,67 @@ public final class FreeSpace {
     return low;
   }
 
-  /** The free space that no compaction needs; from any thread. */
+  /** The free space that neither a compaction nor the deletes before it need; from any thread. */
   public long spareBytes() {
     return spareBytes;
+  }
+
+  /** Whether another batch may be committed now; from any thread. */
+  public boolean admitsWrite() {
+    if (writtenBytes.get() < limitBytes) {
+      return true;
+    } else if (!isAtLimit) {
+      look();
+    }
+    return false;
+  }
+
+  /** Whether the last check has left no room for writes, and a compaction may make some. */
+  boolean awaitsCompaction() {
+    return isAtLimit && !isPausing;
+  }
+
+  /**
+   * A compaction has ended, or failed; on the loop.
+   *
+   * @param flushedBytes {@link #writtenBytes} at the flush before it
+   * @param hasGrown whether the store is larger than after the previous compaction
+   */
+  void onCompacted(long flushedBytes, boolean hasGrown) {
+    if (hasGrown) {
+      withheldBytes = flushedBytes;
+    } else {
+      creditPause.reset();
+      limit.onCompacted(flushedBytes);
+    }
+    lookAgainIfAtLimit();
+  }
+
+  private void lookAgainIfAtLimit() {
+    if (isAtLimit) {
+      isAtLimit = false;
+      look();
+    }
+  }
+
+  /**
+   * The tombstones of tiny values are larger than their rows, so credits would add up to the whole
+   * room. They come ever more rarely then, but never end: the purge of tombstones needs them too.
+   */
+  private void pauseBeforeCredit(long flushedBytes) {
+    long millis = creditPause.nextMillis();
+    log.warn(
+        "tombstones have filled the reserve of the disk: writes wait for {} s; free some space, or"
+            + " delete the rest once these are purged (tombstone.grace)",
+        millis / 1_000);
+    isPausing = true;
+    loop.schedule(
+        millis,
+        () -> {
+          isPausing = false;
+          limit.onCompacted(flushedBytes);
+          lookAgainIfAtLimit();
+        });
   }
 
   /** A batch of this size has been committed; from any thread. */
@@ -136,7 +209,10 @@ public final class FreeSpace {
     DiskSpace.Reading reading = disk.read();
     loop.execute(() -> {
       if (reading != null) {
-        onRead(reading, waiting);
+        onRead(reading, waiting, written);
+      } else {
+        limitBytes = Long.MAX_VALUE;
+        isAtLimit = false;
       }
       if (timer != null) {
         timer.cancel();
@@ -147,11 +223,17 @@ public final class FreeSpace {
     });
   }
 
-  private void onRead(DiskSpace.Reading reading, long waiting) {
+  private void onRead(DiskSpace.Reading reading, long waiting, long written) {
     freeBytes = reading.freeBytes();
     // Never below 0: where no room is asked for, no disk is low.
     long leftBytes = Math.max(0, freeBytes - waiting);
-    spareBytes = Math.max(0, leftBytes - reading.compactionBytes());
+    spareBytes = Math.max(0, leftBytes - reading.compactionBytes() - reading.deletesBytes());
+    limitBytes = limit.of(written, leftBytes, reading);
+    isAtLimit = limitBytes <= written;
+    if (withheldBytes != null && isAtLimit && !isPausing) {
+      pauseBeforeCredit(withheldBytes);
+    }
+    withheldBytes = null;
     reserveBytes = reading.leastFreeBytes();
     roomBytes = leftBytes - reserveBytes;
     boolean hasChanged = water.onRead(new DiskSpace.Reading(leftBytes, reading.leastFreeBytes()));

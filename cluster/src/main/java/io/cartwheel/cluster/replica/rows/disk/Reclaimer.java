@@ -66,7 +66,7 @@ public final class Reclaimer {
   private volatile DiskUsage usage = DiskUsage.NONE;
   private volatile boolean isCompacting;
 
-  /** Whether an operator has asked for a compaction that has not begun. */
+  /** Whether an operator has asked for a compaction that has not begun, or writes wait for one. */
   private volatile boolean isRequested;
 
   /** Whether the last call of the engine has failed; a lasting failure is logged once. */
@@ -78,6 +78,9 @@ public final class Reclaimer {
 
   /** Whether a check is owed even if nothing more is written. */
   private boolean isCheckOwed = true;
+
+  /** The size of the store after the last compaction. */
+  private long compactedBytes = Long.MAX_VALUE;
 
   private long seenWrittenBytes;
   private long flushedWrittenBytes;
@@ -157,7 +160,10 @@ public final class Reclaimer {
       lastWriteMillis = now;
     }
     sampleReads(now);
-    if (!isChecking && isCheckDue(now - lastCheckMillis)) {
+    if (space.awaitsCompaction() && !isCompacting) {
+      isRequested = true;
+      checkIfRequested();
+    } else if (!isChecking && isCheckDue(now - lastCheckMillis)) {
       check();
     }
   }
@@ -307,6 +313,8 @@ public final class Reclaimer {
         policy.onResiduePinned(nowMillis());
       }
       isCompacting = false;
+      space.onCompacted(writtenBytesBefore, after != null && after.sizeBytes() > compactedBytes);
+      compactedBytes = after == null ? compactedBytes : after.sizeBytes();
       checkIfRequested();
     }
   }

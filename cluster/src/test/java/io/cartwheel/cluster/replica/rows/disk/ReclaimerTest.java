@@ -40,7 +40,9 @@ class ReclaimerTest {
   void start() {
     Executor io = task -> loop.schedule(IO_MILLIS, task);
     DiskSpace disk = () -> new DiskSpace.Reading(freeBytes, 10 * MB);
-    space = new FreeSpace(disk.leaving(engine::compactionRoomBytes), () -> 0, io, loop, metrics);
+    space =
+        new FreeSpace(
+            disk.leaving(engine::compactionRoomBytes, 8 * MB), () -> 0, io, loop, metrics);
     reclaimer = new Reclaimer(engine, space, io, loop, time, metrics);
     space.start();
     pass(10);
@@ -169,6 +171,60 @@ class ReclaimerTest {
     assertEquals(flushes + 1, engine.flushes);
   }
 
+  @Test
+  void deletesThatReachTheEnginesRoom_waitForACompaction_andThenGoOn() {
+    engine.budgetBytes = 100 * MB;
+    freeBytes = 124 * MB;
+    pass(2);
+
+    while (space.admitsWrite() || !space.awaitsCompaction()) {
+      writeTombstonesIfAdmitted();
+      assertTrue(freeBytes >= engine.budgetBytes, freeBytes + " bytes are free");
+    }
+    assertEquals(0, compactions());
+    freeBytes = 124 * MB;
+
+    assertTrue(time.runUntil(() -> compactions() == 1 && space.admitsWrite(), 1_000));
+  }
+
+  @Test
+  void afterAnotherProgramHasTakenTheRoom_eachCompactionAdmitsSomeDeletes() {
+    engine.budgetBytes = 100 * MB;
+    freeBytes = 50 * MB;
+    pass(2);
+
+    for (int i = 0; i < 1_000 && compactions() < 3; i++) {
+      writeTombstonesIfAdmitted();
+    }
+
+    assertEquals(3, compactions());
+    assertEquals(3 * 25 * MB / 8, space.writtenBytes(), MB / 2);
+  }
+
+  @Test
+  void tombstonesThatOutgrowTheirRows_areAdmittedEverMoreRarely() {
+    engine.budgetBytes = 100 * MB;
+    freeBytes = 50 * MB;
+    pass(2);
+
+    for (int i = 0; i < 10_000; i++) {
+      writeTombstonesIfAdmitted();
+      engine.sizeBytes = 1_000 * MB + space.writtenBytes() / 10;
+    }
+
+    // The credits of the start and of the first compaction, and those after 10, 20 and 40 s.
+    assertEquals(5 * 25 * MB / 8, space.writtenBytes(), MB / 2);
+  }
+
+  /** They take room twice, in the log and in the engine. */
+  private void writeTombstonesIfAdmitted() {
+    if (space.admitsWrite()) {
+      freeBytes -= MB / 4;
+      space.onWritten(MB / 8);
+    }
+    time.advanceMillis(10);
+  }
+
   private void delete(long megabytes) {
     engine.bufferedGarbageBytes += megabytes * MB;
     space.onWritten(1_000);
@@ -195,6 +251,7 @@ class ReclaimerTest {
     long bufferedGarbageBytes;
     long garbageBytes;
     long stuckBytes;
+    long sizeBytes = 1_000 * MB;
     long budgetBytes;
     int flushes;
     int steps = 3;
@@ -212,7 +269,7 @@ class ReclaimerTest {
 
     @Override
     public DiskUsage diskUsage() {
-      return new DiskUsage(1_000 * MB, garbageBytes);
+      return new DiskUsage(sizeBytes, garbageBytes);
     }
 
     @Override
