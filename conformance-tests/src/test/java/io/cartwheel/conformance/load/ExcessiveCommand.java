@@ -218,7 +218,9 @@ record ExcessiveCommand(String limit, String error, Supplier<String[]> words) {
   }
 
   private static String sealed(ByteBuffer body) {
-    return new String(DumpPayload.seal(body.array(), 9), ISO_8859_1);
+    byte[] bytes = new byte[body.position()];
+    body.flip().get(bytes);
+    return new String(DumpPayload.seal(bytes, 9), ISO_8859_1);
   }
 
   @Override

@@ -149,8 +149,8 @@ class ConcurrentLeavesTest extends ScalingFixture {
   private static boolean hasSettled(List<SimulatedNode> nodes) {
     return nodes.stream()
         .allMatch(node ->
-            ringOf(node).ownership() instanceof Ownership ownership
-                && ownership.all().allMatch(owners -> owners.committed().equals(owners.wanted()))
+            ringOf(node).ownership() != null
+                && ringOf(node).ownership().all().allMatch(owners -> owners.committed().equals(owners.wanted()))
                 && membersAt(node).equals(membersAt(nodes.getFirst()))
                 && node.admin().seats().stream().noneMatch(it -> it.status() == Status.LEAVING));
   }

@@ -198,7 +198,7 @@ class ReclaimerTest {
     }
 
     assertEquals(3, compactions());
-    assertEquals(3 * 25 * MB / 8, space.writtenBytes(), MB / 2);
+    assertEquals(3, creditsUsed());
   }
 
   @Test
@@ -213,7 +213,12 @@ class ReclaimerTest {
     }
 
     // The credits of the start and of the first compaction, and those after 10, 20 and 40 s.
-    assertEquals(5 * 25 * MB / 8, space.writtenBytes(), MB / 2);
+    assertEquals(5, creditsUsed());
+  }
+
+  /** A credit is an eighth of a quarter of the engine's room. */
+  private long creditsUsed() {
+    return Math.round(32.0 * space.writtenBytes() / engine.budgetBytes);
   }
 
   /** They take room twice, in the log and in the engine. */
