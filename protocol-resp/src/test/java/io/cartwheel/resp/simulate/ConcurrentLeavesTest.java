@@ -150,7 +150,10 @@ class ConcurrentLeavesTest extends ScalingFixture {
     return nodes.stream()
         .allMatch(node ->
             ringOf(node).ownership() != null
-                && ringOf(node).ownership().all().allMatch(owners -> owners.committed().equals(owners.wanted()))
+                && ringOf(node)
+                    .ownership()
+                    .all()
+                    .allMatch(owners -> owners.committed().equals(owners.wanted()))
                 && membersAt(node).equals(membersAt(nodes.getFirst()))
                 && node.admin().seats().stream().noneMatch(it -> it.status() == Status.LEAVING));
   }
