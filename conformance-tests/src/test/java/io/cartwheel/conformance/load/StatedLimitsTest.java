@@ -226,7 +226,7 @@ class StatedLimitsTest {
     client.sendRaw(("*1\r\n$" + 2 * MIB + "\r\n" + "v".repeat(MIB + 1)).getBytes(ISO_8859_1));
 
     assertTrue(client.isClosedByServer());
-    assertTrue(gateway.log().contains("client-query-buffer-limit"));
+    assertTrue(gateway.log().contains("than client-query-buffer-limit"));
   }
 
   @Test
@@ -238,7 +238,7 @@ class StatedLimitsTest {
       client.send("GET", "page");
     }
 
-    Await.until("the disconnect", PROMPT_MILLIS, () -> gateway.log().contains("stall-timeout"));
+    Await.until("the disconnect", PROMPT_MILLIS, () -> gateway.log().contains("does not read"));
     assertTrue(client.isClosedByServer());
   }
 
