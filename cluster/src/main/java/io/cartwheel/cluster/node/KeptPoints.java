@@ -68,18 +68,22 @@ final class KeptPoints {
 
   /**
    * Leaves the first and last point of each five minutes for an hour, and the last of each hour for
-   * a day.
+   * a day. The hour counts from a point's successor, because until that was taken, the point is the
+   * latest before a mistake.
    */
   void thin() {
     long now = nowMillis();
     retain(i -> {
-      long age = now - all.get(i).takenMillis;
-      return age <= HOUR_MILLIS
+      if (now - all.get(i).takenMillis > DAY_MILLIS) {
+        return false;
+      }
+      boolean isRecent = i == all.size() - 1 || now - all.get(i + 1).takenMillis < HOUR_MILLIS;
+      return isRecent
           ? i >= all.size() - UNTHINNED
               || endsPeriod(i, INTERVAL_MILLIS)
               || i == 0
               || endsPeriod(i - 1, INTERVAL_MILLIS)
-          : age <= DAY_MILLIS && endsPeriod(i, HOUR_MILLIS);
+          : endsPeriod(i, HOUR_MILLIS);
     });
   }
 

@@ -63,6 +63,22 @@ class KeptPointsTest {
   }
 
   @Test
+  void mistakeOfAlmostAnHourAgo_hasAPointWithinFiveMinutesBeforeIt() {
+    take(30, 5 * MINUTE);
+    for (int round = 0; round < 12; round++) {
+      time.advanceMillis(4 * MINUTE);
+      kept.thin();
+
+      long mistake = time.wallMillis() - 59 * MINUTE - 30_000;
+      assertTrue(
+          kept.list().stream()
+              .map(point -> mistake - point.timeMillis())
+              .anyMatch(lost -> lost >= 0 && lost <= 5 * MINUTE));
+      take(1, MINUTE);
+    }
+  }
+
+  @Test
   void burstOfPoints_isBounded_andDisplacesNoOlderOne() {
     take(600, 5 * MINUTE);
 
