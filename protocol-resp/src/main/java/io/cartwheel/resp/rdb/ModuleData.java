@@ -1,6 +1,7 @@
 package io.cartwheel.resp.rdb;
 
 import java.io.IOException;
+import java.util.Set;
 
 /**
  * The framing of what modules save: an ID, and items. Only a {@link ModuleCodec} can interpret the
@@ -21,6 +22,11 @@ final class ModuleData {
 
   /** The low bits of an ID are the version of the type's encoding. */
   private static final int ENCODING_BITS = 10;
+
+  /**
+   * The indexes and spelling dictionaries of Redis's search module, and the indexes of Valkey's.
+   */
+  static final Set<String> SEARCH_TYPES = Set.of("ft_index0", "scdtype00", "Vk-Search");
 
   private ModuleData() {}
 

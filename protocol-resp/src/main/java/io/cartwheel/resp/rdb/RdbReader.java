@@ -117,7 +117,10 @@ public final class RdbReader {
         return unlessTooLarge("a library of functions", new RdbRecord.Library(in.string()));
       }
       case Opcodes.MODULE_AUXILIARY -> {
-        return new RdbRecord.Skipped("the global data of the module type " + ModuleData.skip(in));
+        String type = ModuleData.skip(in);
+        return ModuleData.SEARCH_TYPES.contains(type)
+            ? RdbRecord.Skipped.SEARCH
+            : new RdbRecord.Skipped("the global data of the module type " + type);
       }
       case Opcodes.KEY_METADATA_OR_SLOT_IMPORT -> {
         if (RdbVersion.isValkey(version)) {

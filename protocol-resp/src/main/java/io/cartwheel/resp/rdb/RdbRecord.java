@@ -24,5 +24,8 @@ public sealed interface RdbRecord {
   record Skipped(String what) implements RdbRecord {
     public static final Skipped SLOT_IMPORT =
         new Skipped("an unfinished slot migration, whose keys may be incomplete");
+
+    public static final Skipped SEARCH =
+        new Skipped("the indexes and dictionaries of a search module");
   }
 }

@@ -223,8 +223,7 @@ public final class FileImport {
             }
             case RdbRecord.Auxiliary field ->
                 hasSlotInfo |= field.name().equals(RdbReader.SLOT_INFO);
-            case RdbRecord.Skipped skipped ->
-                report.add(Problem.general(Problem.Reason.INCOMPLETE, "without " + skipped.what()));
+            case RdbRecord.Skipped skipped -> report.onSkipped(skipped);
           }
         });
   }

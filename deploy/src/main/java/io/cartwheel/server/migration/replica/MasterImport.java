@@ -13,7 +13,6 @@ import io.cartwheel.server.client.SlotOwner;
 import io.cartwheel.server.migration.live.KeyName;
 import io.cartwheel.server.migration.live.KeyNameFile;
 import io.cartwheel.server.migration.live.Throttle;
-import io.cartwheel.server.migration.report.Problem;
 import io.cartwheel.server.migration.report.Report;
 import io.cartwheel.server.migration.report.Status;
 import io.cartwheel.server.migration.sink.BatchSink;
@@ -208,8 +207,7 @@ final class MasterImport {
           case RdbRecord.Skipped skipped when skipped.equals(RdbRecord.Skipped.SLOT_IMPORT) -> {
             // No loss: those keys are imported from the master that still owns their slots.
           }
-          case RdbRecord.Skipped skipped ->
-              report.add(Problem.general(Problem.Reason.INCOMPLETE, "without " + skipped.what()));
+          case RdbRecord.Skipped skipped -> report.onSkipped(skipped);
           case RdbRecord.Auxiliary field when field.name().equals("lua") ->
               writer.callRepeatable(List.of(List.of("SCRIPT", "LOAD", field.value())));
           case RdbRecord.Auxiliary field when field.name().equals("repl-stream-db") ->

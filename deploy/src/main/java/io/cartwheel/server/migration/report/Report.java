@@ -1,6 +1,7 @@
 package io.cartwheel.server.migration.report;
 
 import com.dynatrace.hash4j.hashing.Hashing;
+import io.cartwheel.resp.rdb.RdbRecord;
 import io.cartwheel.resp.rdb.ValueKind;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -157,6 +158,18 @@ public final class Report {
       }
     }
     onWarning.accept(text);
+  }
+
+  /**
+   * A snapshot had something outside its keys that is not copied. A search index is no problem,
+   * because the keys that it describes are whole, and no selection could leave it out.
+   */
+  public void onSkipped(RdbRecord.Skipped skipped) {
+    if (skipped.equals(RdbRecord.Skipped.SEARCH)) {
+      warn("Cartwheel has no search, so " + skipped.what() + " are not copied");
+    } else {
+      add(Problem.general(Problem.Reason.INCOMPLETE, "without " + skipped.what()));
+    }
   }
 
   /** Names a key that is not deleted. The listener hears of each, and a status lists the first. */
