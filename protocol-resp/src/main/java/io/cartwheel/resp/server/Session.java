@@ -165,7 +165,11 @@ final class Session implements SessionTurn.Host {
   /** What decides whether it is evicted. From any thread, each number as of some moment. */
   Holder holder() {
     return new Holder(
-        client.id(), budget.takenBytes(), watch.secondsStill(), memory.isMidRequest());
+        client.id(),
+        budget.takenBytes(),
+        watch.secondsStill(),
+        memory.isMidRequest(),
+        watch.silentMillis() >= SessionMemory.SILENT_MILLIS);
   }
 
   @Override

@@ -15,8 +15,8 @@ import io.cartwheel.resp.server.io.SessionOutput;
  * session's loop, unless said otherwise.
  */
 final class SessionMemory {
-  /** A debtor that has sent and taken nothing for this long passes the overdraft on. */
-  private static final int SILENT_MILLIS = 2_000;
+  /** A client that has sent and taken nothing for this long is silent, and loses the overdraft. */
+  static final int SILENT_MILLIS = 2_000;
 
   /** The parts of a session that hold memory. */
   record Parts(

@@ -22,7 +22,10 @@ public final class CrowdEviction {
   private static final int UNUSED_SECONDS = 2 * Eviction.STILL_SECONDS;
 
   private static final Comparator<Holder> STILL_THEN_LARGE =
-      Comparator.comparing(Holder::isStill).thenComparingLong(Holder::bytes).reversed();
+      Comparator.comparing(Holder::isStill)
+          .thenComparing(Holder::isSilent)
+          .thenComparingLong(Holder::bytes)
+          .reversed();
 
   /**
    * The state of the {@link ClientBudget}'s overdraft.
@@ -83,7 +86,7 @@ public final class CrowdEviction {
       return holder.isStill() && holder.bytes() < Eviction.LEAST_BYTES;
     }
     return holder.isStill()
-        || secondsUnused >= UNUSED_SECONDS
+        || (holder.isSilent() && secondsUnused >= UNUSED_SECONDS)
         || secondsStalled >= Eviction.SHORT_SECONDS;
   }
 }

@@ -31,8 +31,10 @@ public final class Eviction {
    * @param bytes how many it keeps
    * @param secondsStill for how long it has been its client's turn, and nothing has moved
    * @param isMidRequest whether it has an incomplete command or an open MULTI, and is owed no reply
+   * @param isSilent whether nothing has moved on its socket lately, whoever's turn it is
    */
-  public record Holder(long id, long bytes, int secondsStill, boolean isMidRequest) {
+  public record Holder(
+      long id, long bytes, int secondsStill, boolean isMidRequest, boolean isSilent) {
     boolean isStill() {
       return secondsStill >= STILL_SECONDS;
     }

@@ -12,11 +12,11 @@ import org.junit.jupiter.api.Test;
 class CrowdEvictionTest {
   private static final long MEMORY = 100_000;
   private static final Overdraft UNUSED = new Overdraft(false, false, 0, 0);
-  private static final Holder SILENT = new Holder(1, 20_000, 2, true);
-  private static final Holder LARGER_SILENT = new Holder(2, 25_000, 2, true);
-  private static final Holder DEAF = new Holder(3, 15_000, 2, false);
-  private static final Holder NOT_READ = new Holder(4, 40_000, 0, true);
-  private static final Holder EXECUTING = new Holder(5, 60_000, 0, false);
+  private static final Holder SILENT = new Holder(1, 20_000, 2, true, true);
+  private static final Holder LARGER_SILENT = new Holder(2, 25_000, 2, true, true);
+  private static final Holder DEAF = new Holder(3, 15_000, 2, false, true);
+  private static final Holder NOT_READ = new Holder(4, 40_000, 0, true, true);
+  private static final Holder EXECUTING = new Holder(5, 60_000, 0, false, false);
   private static final List<Holder> MOSTLY_NOT_READ = List.of(NOT_READ, SILENT, DEAF, EXECUTING);
 
   private final CrowdEviction crowds = new CrowdEviction();
@@ -43,6 +43,16 @@ class CrowdEvictionTest {
     crowds.onSecond(true, new Overdraft(true, true, 1, 3), 0);
 
     assertEquals(List.of(SILENT, DEAF), crowds.choose(MEMORY, MOSTLY_NOT_READ));
+  }
+
+  @Test
+  void clientThatIsSending_goesLast_howeverLarge() {
+    Holder sending = new Holder(6, 45_000, 0, true, false);
+    for (int second = 0; second < Eviction.SHORT_SECONDS; second++) {
+      crowds.onSecond(true, new Overdraft(true, true, 0, 0), 0);
+    }
+
+    assertEquals(List.of(NOT_READ), crowds.choose(MEMORY, List.of(sending, NOT_READ)));
   }
 
   @Test

@@ -10,10 +10,10 @@ import org.junit.jupiter.api.Test;
 
 class EvictionTest {
   private static final long MB = 1 << 20;
-  private static final Holder MOVING = new Holder(1, 16 * MB, 0, false);
-  private static final Holder STILL = new Holder(2, 4 * MB, 2, false);
-  private static final Holder LARGER_STILL = new Holder(3, 8 * MB, 9, false);
-  private static final Holder SMALL_STILL = new Holder(4, 1000, 9, false);
+  private static final Holder MOVING = new Holder(1, 16 * MB, 0, false, false);
+  private static final Holder STILL = new Holder(2, 4 * MB, 2, false, true);
+  private static final Holder LARGER_STILL = new Holder(3, 8 * MB, 9, false, true);
+  private static final Holder SMALL_STILL = new Holder(4, 1000, 9, false, true);
 
   private final Eviction eviction = new Eviction();
 
@@ -37,7 +37,7 @@ class EvictionTest {
 
   @Test
   void whoMoves_isClosedOnlyAfterLong_andThenTheLargest() {
-    List<Holder> holders = List.of(new Holder(5, 15 * MB, 0, false), MOVING, SMALL_STILL);
+    List<Holder> holders = List.of(new Holder(5, 15 * MB, 0, false, false), MOVING, SMALL_STILL);
     for (int second = 1; second < Eviction.SHORT_SECONDS; second++) {
       eviction.onSecond(MB, 0);
       assertEquals(List.of(), eviction.choose(MB, holders));
