@@ -185,7 +185,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $value }} linearizable keys are blocked at {{ $labels.instance }}"
+          summary: "{{ $value }} keys are blocked at {{ $labels.instance }}"
           description: Bring the missing nodes back. If they are lost for good, remove them and send RING UNBLOCK.
       - alert: CartwheelHintsDropped
         expr: increase(cartwheel_hints_dropped_total[10m]) > 0

@@ -59,10 +59,7 @@ final class LargeRowExchange {
   void give(EntryId entry) {
     RowStore store = ports.replica().rows(ports.index());
     outgoing.add(
-        entry,
-        attempt ->
-            store.read(
-                entry, stored -> store.whenCommitted(entry, () -> send(attempt, stored.row()))));
+        entry, attempt -> store.readToCopy(shared.partition(), entry, row -> send(attempt, row)));
   }
 
   /**

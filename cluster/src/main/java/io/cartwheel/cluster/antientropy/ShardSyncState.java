@@ -69,6 +69,12 @@ public final class ShardSyncState {
       return current && epoch == now;
     }
 
+    /**
+     * Whether it lacks a vote that it needs. Operators and peers then take it for one that is
+     * catching up.
+     */
+    boolean abstains;
+
     /** Whether it is counted in {@link #notCurrent}; read from any thread. */
     volatile boolean counted;
 
@@ -262,7 +268,7 @@ public final class ShardSyncState {
         look(i);
       }
     }
-    copies.publishFetched(table);
+    copies.publishFetched(table, partition -> of(partition).abstains);
     lastTickNanos = clock.monotonicNanos();
   }
 
@@ -311,7 +317,7 @@ public final class ShardSyncState {
       }
     }
     isCounted = now != null;
-    copies.publishFetched(table);
+    copies.publishFetched(table, partition -> of(partition).abstains);
   }
 
   private boolean isNew(PartitionTable.Entry now, PartitionTable.Entry before) {
@@ -349,6 +355,14 @@ public final class ShardSyncState {
   boolean lacks(int partition, NodeName peer) {
     return (!of(partition).exchanged.isWith(peer) || copies.await(partition, peer))
         && !reports.areHintsForUs(partition);
+  }
+
+  /** The replica may have gained or lost a vote. */
+  void onAbstention(int partition, boolean abstains) {
+    if (of(partition).abstains != abstains) {
+      of(partition).abstains = abstains;
+      look(share.placeOf(partition));
+    }
   }
 
   /** Has a replica copy all rows from these owners, each after its present locks have ended. */
@@ -413,7 +427,7 @@ public final class ShardSyncState {
       lostLocks.clear(place);
       hasLostLocks = !lostLocks.isEmpty();
     }
-    count(replica, isOwn && !replica.current);
+    count(replica, isOwn && (!replica.current || replica.abstains));
   }
 
   private boolean hasExchangedEnough(int place) {

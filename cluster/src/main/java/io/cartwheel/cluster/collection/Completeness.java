@@ -42,7 +42,7 @@ public record Completeness(
   }
 
   private boolean findsAll(EntryId key, Keyspace keyspace) {
-    if (keyspace.isLinearizable()) {
+    if (keyspace.isStrict()) {
       return true;
     }
     int lagging = lag.laggingNodes(key);

@@ -193,7 +193,7 @@ public final class MembershipEvents {
     boolean isFormed = parts.bootstrap.form();
     if (isFormed) {
       parts.versions.onFounding();
-      parts.keyspaces.onFounding();
+      parts.keyspaces.onFounding(parts.versions.firstVersion());
     }
     return isFormed;
   }

@@ -21,9 +21,19 @@ public record Attempt(
     this(id, executor, age, witnesses, List.of());
   }
 
-  /** Whether it may lock linearizable keys. No timeout decides the outcome for such a lock. */
+  /** Whether it may lock strict keys. No timeout decides the outcome for such a lock. */
   public boolean isStrict() {
     return !directories.isEmpty();
+  }
+
+  /** What stands for a directory's ID from cluster version 9 on: each lock repeats two of them. */
+  public static long shortened(long directory) {
+    return directory & 0xffff_ffffL;
+  }
+
+  /** Whether the executor has taken this directory for that of a witness. */
+  public boolean namesDirectory(long directory) {
+    return directories.contains(directory) || directories.contains(shortened(directory));
   }
 
   /** The same attempt, for questions whose answers need not be final. */

@@ -107,11 +107,19 @@ public final class BulkMessages {
     public long sizeBytes() {
       return PART_BYTES + slice.sizeBytes();
     }
+
+    public Part with(Slice other) {
+      return new Part(partition, epoch, other);
+    }
   }
 
   /** As a {@link TransactionMessages.Apply} for each part. There is no reply if none has rows. */
   public record ApplyAll(long id, RequestId attemptId, long sentTime, List<Part> parts)
       implements AboutAttempt {
+    public ApplyAll with(List<Part> others) {
+      return new ApplyAll(id, attemptId, sentTime, others);
+    }
+
     /** One part as a message of its own. */
     public TransactionMessages.Apply alone(Part part) {
       return new TransactionMessages.Apply(

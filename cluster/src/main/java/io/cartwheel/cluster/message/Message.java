@@ -89,6 +89,8 @@ public sealed interface Message
           StreamMessages.TakePartition,
           EventMessages.Track,
           VoteMessages.AskVote,
+          VoteMessages.AskLoss,
+          VoteMessages.Unblock,
           VoteMessages.PassVote {
     long id();
 
@@ -142,6 +144,8 @@ public sealed interface Message
           PointMessages.Answer,
           AdminMessages.CheckpointTold,
           AdminMessages.Inspected,
+          VoteMessages.LossTold,
+          VoteMessages.Unblocked,
           VoteMessages.Abstention {
     long id();
 

@@ -144,6 +144,18 @@ public final class TransactionMessages {
       return new Slice(copies, coordinator, rows, swaps, isLast, isLast && !isEmpty(), isRemoval);
     }
 
+    /** The same rows, which end no lock. */
+    public Slice keepingLocks() {
+      return isEmpty()
+          ? this
+          : new Slice(copies, coordinator, rows, swaps, false, isSynced, isRemoval);
+    }
+
+    /** The slice that only ends the same locks. */
+    public Slice withoutRows() {
+      return new Slice(copies, coordinator, List.of(), List.of(), true);
+    }
+
     /** Whether it only ends locks. */
     public boolean isEmpty() {
       return rows.isEmpty() && swaps.isEmpty();
@@ -271,8 +283,10 @@ public final class TransactionMessages {
    * reply of its own, so that the commit does not wait for the merge: that to a {@link
    * BulkMessages.ApplyAll} of these shares, or a negative {@link Verdict} if the record is refused.
    * If it has the ID of its {@link StoreRecord}, that is the only reply.
+   *
+   * @param keepsLocks whether the locks of the merged rows last until the record is forgotten
    */
-  public record MergeRequest(long id, List<OwnedShare> shares) {}
+  public record MergeRequest(long id, List<OwnedShare> shares, boolean keepsLocks) {}
 
   /**
    * @param index of the share in its commit record

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.node;
 
 import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.membership.Membership;
 import io.cartwheel.cluster.membership.gossip.MembershipView;
 import io.cartwheel.cluster.message.Control.KeyspaceReport;
@@ -31,7 +32,9 @@ record NodeKeyspaces(
   public Status status() {
     MembershipView view = membership.view();
     KeyspaceChange change =
-        view.table() == null ? KeyspaceChange.founding(configured) : view.keyspaceChange();
+        view.table() == null
+            ? KeyspaceChange.founding(configured, DataFormat.SUPPORTED.newest())
+            : view.keyspaceChange();
     List<NodeName> awaited = membership.keyspaces().awaited();
     List<MemberProgress> members = new ArrayList<>();
     for (Member member : view.members()) {

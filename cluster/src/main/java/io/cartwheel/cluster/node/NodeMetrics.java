@@ -49,7 +49,7 @@ public final class NodeMetrics {
           gauge(UNSCANNED, "partitions that this node has yet to scan after its start"),
           gauge(
               WITHOUT_VOTE,
-              "partitions in which this node does not count for linearizable keys until it has copied both other owners"),
+              "partitions in which this node does not count for transactional and linearizable keys until it has compared its data with all other owners"),
           gauge(GATEWAYS, "gateways and former members that hold a lease from this node"),
           gauge(WORK_WAITING, "kinds of background work that are held up by a node or site"),
           gauge(SALVAGES, "how often this data directory has been salvaged after damage"),

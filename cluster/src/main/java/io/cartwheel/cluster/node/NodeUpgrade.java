@@ -4,6 +4,7 @@ import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.format.DataFormat;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.format.NodeVersions;
 import io.cartwheel.cluster.membership.Membership;
 import io.cartwheel.cluster.membership.gossip.MembershipView;
@@ -85,6 +86,10 @@ final class NodeUpgrade implements UpgradeAdmin {
           awaited.isEmpty()
               ? lacking(members, known -> known.stored().active() >= required)
               : awaited);
+    }
+    if (Feature.STRICT_QUORUMS.isActiveAt(required)
+        && membership.view().keyspaceChange().hasSloppyKeys()) {
+      return new Status(State.FINALIZING, required, members, membership.keyspaces().awaited());
     }
     int newest = highest(members, known -> known.supported().newest());
     if (newest <= required) {

@@ -1,6 +1,5 @@
 package io.cartwheel.cluster.node;
 
-import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
@@ -16,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * Whether a node reaches enough nodes for the reads and writes of its keyspaces in all partitions.
  * Each method returns the first quorum that is missing, in one line, or null. Pure.
  *
- * @param hasVote whether the node itself counts for a partition's linearizable keys. A peer that
- *     does not count reports that in its own state
+ * @param hasVote whether the node itself counts for a partition's strict keys. A peer that does not
+ *     count reports that in its own state
  */
 record QuorumCheck(
     Ownership ownership,
@@ -47,8 +46,8 @@ record QuorumCheck(
       String missing =
           switch (keyspace.consistency()) {
             case EVENTUAL -> null;
-            case TRANSACTIONAL -> missingNodes(keyspace);
-            case LINEARIZABLE -> missingOwners(keyspace);
+            case TRANSACTIONAL, LINEARIZABLE ->
+                keyspace.isStrict() ? missingOwners(keyspace) : missingNodes(keyspace);
           };
       if (missing != null) {
         return "cannot serve some " + keyspace.consistency().word() + " keys: " + missing;
@@ -75,7 +74,8 @@ record QuorumCheck(
   }
 
   private @Nullable String missingOwners(Keyspace keyspace) {
-    long lacking = IntStream.range(0, ownership.partitions()).filter(this::lacksMajority).count();
+    long lacking =
+        IntStream.range(0, ownership.partitions()).filter(p -> lacksMajority(keyspace, p)).count();
     return lacking == 0
         ? null
         : nameOf(keyspace)
@@ -86,11 +86,12 @@ record QuorumCheck(
             + " partitions";
   }
 
-  private boolean lacksMajority(int partition) {
-    Owners owners = ownership.of(partition, Consistency.STRICT_COPIES);
+  private boolean lacksMajority(Keyspace keyspace, int partition) {
+    Owners owners = ownership.of(partition, keyspace.n());
+    int needed =
+        keyspace.quorums(keyspace.isLinearizable() ? keyspace.n() : owners.copies()).lock().size();
     int abstaining = owners.ownPlace() >= 0 && !hasVote.test(partition) ? 1 : 0;
-    return owners.committed().stream().filter(isReachable).count() - abstaining
-        < Consistency.STRICT_QUORUM;
+    return owners.committed().stream().filter(isReachable).count() - abstaining < needed;
   }
 
   private static boolean isDefault(Keyspace keyspace) {

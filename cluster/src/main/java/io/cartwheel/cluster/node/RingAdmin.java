@@ -97,8 +97,7 @@ public interface RingAdmin {
   RestoreService restores();
 
   /**
-   * Gives up this node's locks of linearizable keys that only witnesses which are lost for good
-   * could decide.
+   * Gives up this node's stored locks that only witnesses which are lost for good could decide.
    *
    * @param done told of how many keys, on any thread
    */

@@ -3,6 +3,7 @@ package io.cartwheel.cluster.node;
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.coordinate.operation.TransactionMetrics;
+import io.cartwheel.cluster.coordinate.transaction.Transactions;
 import io.cartwheel.cluster.membership.Membership;
 import io.cartwheel.cluster.membership.gossip.MembershipView;
 import io.cartwheel.cluster.replica.salvage.LostRows;
@@ -17,6 +18,7 @@ import io.cartwheel.cluster.site.SiteAdmin;
 import io.cartwheel.cluster.state.Condition;
 import io.cartwheel.cluster.state.NodeState;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -36,6 +38,7 @@ final class StateCheck implements NodeState {
   private final DrainAdmin drain;
   private final WaitingWork waiting;
   private final @Nullable SiteAdmin sites;
+  private final Transactions transactions;
   private final NodePoints points;
   private final Counter blockedKeys;
   private final Counter withoutVote;
@@ -57,6 +60,7 @@ final class StateCheck implements NodeState {
     this.drain = drain;
     this.waiting = waiting;
     this.sites = services.sites == null ? null : services.sites.admin();
+    this.transactions = services.requests.transactions;
     this.points = services.points;
     this.blockedKeys = metrics.counter(TransactionMetrics.BLOCKED_KEYS);
     this.withoutVote = metrics.counter(NodeMetrics.WITHOUT_VOTE);
@@ -101,7 +105,8 @@ final class StateCheck implements NodeState {
           counted(
               "has ",
               blockedKeys.getCount(),
-              " blocked keys, whose transactions only missing nodes can decide");
+              " blocked keys, whose transactions only missing nodes can decide"
+                  + named(transactions.awaitedNodes()));
       case STORAGE_STALLED ->
           when(
               data.disk.metrics().stalled.getCount() > 0,
@@ -120,7 +125,7 @@ final class StateCheck implements NodeState {
       case SALVAGED -> salvaged();
       case WITHOUT_VOTE ->
           counted(
-              "does not count for linearizable keys in ", withoutVote.getCount(), " partitions");
+              "does not count for transactional keys in ", withoutVote.getCount(), " partitions");
       case SETTINGS_DIFFER -> differingSettings();
       case TIME_DISPUTED ->
           when(
@@ -198,10 +203,10 @@ final class StateCheck implements NodeState {
   }
 
   private boolean hasVote(int partition) {
-    return data.shards
+    return !data.shards
         .get(Share.shardOf(partition, data.shards.size()))
         .votes()
-        .countsIn(partition);
+        .abstainsIn(partition);
   }
 
   private @Nullable String withRefusals(@Nullable String reason) {
@@ -262,6 +267,12 @@ final class StateCheck implements NodeState {
 
   private static @Nullable String when(boolean holds, String reason) {
     return holds ? reason : null;
+  }
+
+  private static String named(Set<NodeName> nodes) {
+    return nodes.isEmpty()
+        ? ""
+        : nodes.stream().map(NodeName::value).collect(Collectors.joining(", ", ": ", ""));
   }
 
   private static @Nullable String counted(String before, long count, String after) {

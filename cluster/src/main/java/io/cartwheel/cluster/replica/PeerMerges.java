@@ -35,6 +35,7 @@ final class PeerMerges {
   private final Shard shard;
   private final Ring ring;
   private final Disk disk;
+  private final RowStore rows;
   private final PeerUpdates updates;
   private final ContextRepair contexts;
   private final Hints hints;
@@ -54,6 +55,7 @@ final class PeerMerges {
     this.shard = shard;
     this.ring = shard.ring();
     this.disk = disk;
+    this.rows = rows;
     this.updates = new PeerUpdates(rows);
     this.contexts = new ContextRepair(shard, rows, updates);
     this.hints = hints;
@@ -231,6 +233,8 @@ final class PeerMerges {
         reply.accept(new MergeMessages.PatchRefused(asked.id()));
       } else if (hints.isDeparting(asked.entry())) {
         hints.whenTaken(asked.rows().stream().map(KeyedRow::entry).toList(), this::acknowledge);
+      } else if (!held.isEmpty()) {
+        rows.whenCopyable(asked.partition(), this::acknowledge);
       } else {
         acknowledge();
         PackSwap swap = asked.swap();

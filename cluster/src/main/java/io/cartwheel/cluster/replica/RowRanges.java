@@ -72,7 +72,7 @@ public final class RowRanges {
             asked.to(),
             range -> RowComparison.of(range, asked, counts, nowMillis),
             loop,
-            onceCommitted(then)));
+            onceCopyable(asked.partition(), then)));
   }
 
   /**
@@ -88,7 +88,7 @@ public final class RowRanges {
             asked.to(),
             range -> StreamPage.read(range, asked, maxBytes, counts),
             loop,
-            onceCommitted(then)));
+            onceCopyable(asked.partition(), then)));
   }
 
   /**
@@ -136,6 +136,10 @@ public final class RowRanges {
       watched.watch();
       disk.walk(from, to, lister, loop, onListed);
     });
+  }
+
+  private <T> Consumer<T> onceCopyable(int partition, Consumer<T> then) {
+    return onceCommitted(found -> rows.whenCopyable(partition, () -> then.accept(found)));
   }
 
   /** A peer must not rely on what a crash could still undo. */

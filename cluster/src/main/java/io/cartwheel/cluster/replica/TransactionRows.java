@@ -8,6 +8,7 @@ import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.commit.SecondaryIndex;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.shard.EarlyMerges;
 import io.cartwheel.cluster.shard.OptimisticReads;
 import io.cartwheel.cluster.shard.TransactionStorage;
 import io.cartwheel.cluster.version.Row;
@@ -34,6 +35,11 @@ final class TransactionRows implements TransactionStorage, SecondaryIndex {
     this.updates = new PeerUpdates(rows);
     this.hints = hints;
     this.reads = reads;
+  }
+
+  @Override
+  public EarlyMerges earlyMerges() {
+    return rows.earlyMerges();
   }
 
   @Override

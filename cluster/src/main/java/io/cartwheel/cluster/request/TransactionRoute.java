@@ -6,7 +6,4 @@ import java.util.function.Consumer;
 public interface TransactionRoute {
   /** As {@link Coordinator#write}. */
   <R> void write(Coordinator.WriteRequest<R> request, Consumer<Result<R>> done);
-
-  /** As {@link Coordinator#query}. */
-  <R> void query(Coordinator.QueryRequest<R> request, Consumer<Result<R>> done);
 }

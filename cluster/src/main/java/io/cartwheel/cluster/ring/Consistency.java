@@ -6,12 +6,12 @@ import java.util.Locale;
 public enum Consistency {
   /** Any W nodes take a write, and concurrent writes are kept or merged. */
   EVENTUAL,
-  /** Every write is a transaction: exactly once and isolated while at most one node fails. */
+  /** Every write is a transaction at a quorum of owners: a command is right, or is refused. */
   TRANSACTIONAL,
-  /** Transactions at majorities of owners, with stored locks: safe under any failure. */
+  /** The same with three copies and synced logs, and without removals in several transactions. */
   LINEARIZABLE;
 
-  /** Transactional keys stay isolated while any number of nodes stall for up to this long. */
+  /** Commands on transactional keys wait for owners that stall for up to this long. */
   public static final long MAX_STALL_MILLIS = 2_000;
 
   /** The n of a linearizable keyspace. */

@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param fsync when a write is on the disk
  * @param options the settings that travel as names and texts
  * @param joint the two keyspaces that its quorums satisfy during a change; else null
+ * @param hasStrictQuorums whether it is in effect, and its cluster counts only owners for
+ *     transactional keys
  */
 public record Keyspace(
     int database,
@@ -30,7 +32,8 @@ public record Keyspace(
     long defaultTtlMillis,
     Fsync fsync,
     KeyspaceOptions options,
-    @Nullable Joint joint) {
+    @Nullable Joint joint,
+    boolean hasStrictQuorums) {
 
   /** The most copies that a keyspace may keep. */
   public static final int MAX_N = 32;
@@ -43,6 +46,21 @@ public record Keyspace(
       throw new IllegalArgumentException(
           "keyspace '" + prefix + "': n " + n + ", r " + r + ", w " + w + ", " + defaultTtlMillis);
     }
+  }
+
+  /** One as it is declared; {@link KeyspaceChange#inEffect} decides on strict quorums. */
+  public Keyspace(
+      int database,
+      String prefix,
+      int n,
+      int r,
+      int w,
+      Conflicts conflicts,
+      long defaultTtlMillis,
+      Fsync fsync,
+      KeyspaceOptions options,
+      @Nullable Joint joint) {
+    this(database, prefix, n, r, w, conflicts, defaultTtlMillis, fsync, options, joint, false);
   }
 
   /** One that is not changing, with the default options. */
@@ -102,22 +120,39 @@ public record Keyspace(
     return consistency() == Consistency.LINEARIZABLE;
   }
 
+  /** Whether only owners with a vote count for its keys, and their locks are stored. */
+  public boolean isStrict() {
+    return hasStrictQuorums || isLinearizable();
+  }
+
+  /** Whether it is strict, and a power loss can take locks and acknowledged rows from an owner. */
+  public boolean isStrictButUnsynced() {
+    return hasStrictQuorums && fsync != Fsync.ALWAYS;
+  }
+
+  Keyspace withStrictQuorums() {
+    return consistency().isTransactional()
+        ? new Keyspace(
+            database, prefix, n, r, w, conflicts, defaultTtlMillis, fsync, options, joint, true)
+        : this;
+  }
+
   boolean isStricterThan(Keyspace that) {
     return consistency().compareTo(that.consistency()) > 0;
   }
 
   /** This keyspace at a consistency level, with the settings that the level fixes. */
   public Keyspace atLevel(Consistency level) {
-    boolean isStrict = level == Consistency.LINEARIZABLE;
+    boolean isLinearizable = level == Consistency.LINEARIZABLE;
     return new Keyspace(
         database,
         prefix,
-        isStrict ? Consistency.STRICT_COPIES : n,
-        isStrict ? Consistency.STRICT_QUORUM : r,
-        isStrict ? Consistency.STRICT_QUORUM : w,
+        isLinearizable ? Consistency.STRICT_COPIES : n,
+        isLinearizable ? Consistency.STRICT_QUORUM : r,
+        isLinearizable ? Consistency.STRICT_QUORUM : w,
         level.isTransactional() ? Conflicts.NEWEST : conflicts,
         defaultTtlMillis,
-        isStrict ? Fsync.ALWAYS : fsync,
+        isLinearizable ? Fsync.ALWAYS : fsync,
         options.with(Map.of(KeyspaceOptions.CONSISTENCY, level.word())),
         joint);
   }

@@ -1,8 +1,11 @@
 package io.cartwheel.cluster.ring;
 
+import io.cartwheel.cluster.format.Feature;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BinaryOperator;
 
 /**
@@ -16,12 +19,29 @@ import java.util.function.BinaryOperator;
  * @param isForced whether the steps go on without members that cannot be reached
  * @param followsFiles whether the keyspaces come from the nodes' configuration files: no command
  *     has changed them yet
+ * @param quorums of the transactional keys
  */
 public record KeyspaceChange(
-    long epoch, Keyspaces from, Keyspaces to, Step step, boolean isForced, boolean followsFiles) {
+    long epoch,
+    Keyspaces from,
+    Keyspaces to,
+    Step step,
+    boolean isForced,
+    boolean followsFiles,
+    Quorums quorums) {
 
   private static final Comparator<KeyspaceChange> ORDER =
       Comparator.comparingLong(KeyspaceChange::epoch).thenComparingLong(KeyspaceChange::id);
+
+  /** Who counts for transactional keys. Ordinals are stored and sent. */
+  public enum Quorums {
+    /** Fallbacks count too, and locks are in memory only, as in cluster version 8. */
+    SLOPPY,
+    /** They are sloppy before this change, and strict after it. */
+    BECOMING_STRICT,
+    /** Only owners with a vote count, and locks are stored. */
+    STRICT
+  }
 
   /** What the members do. Ordinals are stored and sent. */
   public enum Step {
@@ -50,11 +70,13 @@ public record KeyspaceChange(
 
   /**
    * The keyspaces of a new cluster. It has no rows to convert, so levels apply from its first
-   * request on; the change is done once the owners of linearizable keys have their votes.
+   * request on; the change is done once the owners of strict keys have their votes.
    */
-  public static KeyspaceChange founding(Keyspaces configured) {
+  public static KeyspaceChange founding(Keyspaces configured, int clusterVersion) {
+    Quorums quorums =
+        Feature.STRICT_QUORUMS.isActiveAt(clusterVersion) ? Quorums.STRICT : Quorums.SLOPPY;
     return configured.hasOptions()
-        ? new KeyspaceChange(1, configured, configured, Step.RELEASE, false, true)
+        ? new KeyspaceChange(1, configured, configured, Step.RELEASE, false, true, quorums)
         : initial(configured);
   }
 
@@ -66,13 +88,14 @@ public record KeyspaceChange(
   /** The keyspaces of files without their options, which follow as a change. */
   public static KeyspaceChange initial(Keyspaces configured) {
     Keyspaces first = configured.withoutOptions();
-    return new KeyspaceChange(0, first, first, Step.DONE, false, true);
+    return new KeyspaceChange(0, first, first, Step.DONE, false, true, Quorums.SLOPPY);
   }
 
   /** The same for all steps of one change, and different for concurrent changes. */
   public long id() {
     String text = epoch + " " + from.fingerprint() + " " + to.fingerprint() + " " + followsFiles;
-    return Position.of(text.getBytes(StandardCharsets.UTF_8));
+    String suffix = quorums == Quorums.SLOPPY ? "" : " " + quorums;
+    return Position.of((text + suffix).getBytes(StandardCharsets.UTF_8));
   }
 
   public boolean isUnderWay() {
@@ -100,6 +123,13 @@ public record KeyspaceChange(
    * @param configured the keyspaces of the node's configuration file
    */
   public Keyspaces inEffect(Keyspaces configured) {
+    Keyspaces settings = settingsInEffect(configured);
+    boolean areStrict =
+        quorums == Quorums.STRICT || (quorums == Quorums.BECOMING_STRICT && step != Step.PREPARE);
+    return areStrict ? settings.withStrictQuorums() : settings;
+  }
+
+  private Keyspaces settingsInEffect(Keyspaces configured) {
     Keyspaces target = target(configured);
     boolean differsFromFile = followsFiles && !to.isAlike(configured);
     Keyspaces declared = differsFromFile ? to : target;
@@ -138,28 +168,43 @@ public record KeyspaceChange(
    * one starts from the old keyspaces, which joint quorums have satisfied all along.
    *
    * @param isFromFiles whether the new keyspaces are those of all members' configuration files
+   * @param clusterVersion that is active; the first change that it allows brings strict quorums
    */
-  public KeyspaceChange replacedBy(Keyspaces wanted, boolean isFromFiles, Keyspaces configured) {
+  public KeyspaceChange replacedBy(
+      Keyspaces wanted, boolean isFromFiles, Keyspaces configured, int clusterVersion) {
     if (!isReplaceable()) {
       throw new IllegalStateException("the change is committing");
     }
     Keyspaces present = at(hasSwitched() ? to : from, configured);
+    Quorums next =
+        switch (quorums) {
+          case SLOPPY ->
+              Feature.STRICT_QUORUMS.isActiveAt(clusterVersion) ? Quorums.BECOMING_STRICT : quorums;
+          case BECOMING_STRICT -> hasSwitched() ? Quorums.STRICT : quorums;
+          case STRICT -> quorums;
+        };
+    KeyspaceChange change =
+        new KeyspaceChange(epoch + 1, present, wanted, Step.PREPARE, false, isFromFiles, next);
     boolean needsSteps =
-        present.anyKey(wanted, (old, next) -> !old.hasQuorumsOf(next) || next.isStricterThan(old));
-    return new KeyspaceChange(
-        epoch + 1, present, wanted, needsSteps ? Step.PREPARE : Step.RELEASE, false, isFromFiles);
+        present.anyKey(
+            wanted,
+            (old, after) ->
+                !old.hasQuorumsOf(after)
+                    || after.isStricterThan(old)
+                    || change.gainsRules(old, after));
+    return needsSteps ? change : change.atStep(Step.RELEASE);
   }
 
   /**
    * The same change from its first step. This one must be {@linkplain #isReplaceable replaceable}.
    */
   public KeyspaceChange restarted() {
-    return new KeyspaceChange(epoch + 1, from, to, Step.PREPARE, isForced, followsFiles);
+    return new KeyspaceChange(epoch + 1, from, to, Step.PREPARE, isForced, followsFiles, quorums);
   }
 
   /** The same change at the next epoch, where it wins against concurrent ones. */
   public KeyspaceChange reissued() {
-    return new KeyspaceChange(epoch + 1, from, to, step, isForced, followsFiles);
+    return new KeyspaceChange(epoch + 1, from, to, step, isForced, followsFiles, quorums);
   }
 
   /** This change at its next step. */
@@ -168,24 +213,28 @@ public record KeyspaceChange(
         switch (step) {
           case PREPARE -> Step.JOINT;
           case JOINT -> Step.DRAIN;
-          case DRAIN -> from.anyKey(to, KeyspaceChange::needsCopy) ? Step.DELIVER : Step.COMMIT;
+          case DRAIN -> from.anyKey(to, this::needsCopy) ? Step.DELIVER : Step.COMMIT;
           case DELIVER -> Step.COPY;
           case COPY -> Step.COMMIT;
           case COMMIT -> Step.RELEASE;
           case RELEASE, DONE -> Step.DONE;
         };
-    return new KeyspaceChange(epoch, from, to, next, isForced, followsFiles);
+    return atStep(next);
+  }
+
+  private KeyspaceChange atStep(Step other) {
+    return new KeyspaceChange(epoch, from, to, other, isForced, followsFiles, quorums);
   }
 
   /** This change, going on without the members that cannot be reached. */
   public KeyspaceChange forced() {
-    return new KeyspaceChange(epoch, from, to, step, true, followsFiles);
+    return new KeyspaceChange(epoch, from, to, step, true, followsFiles, quorums);
   }
 
   /** Whether a write that was acknowledged before can be on fewer of the new owners than w. */
-  private static boolean needsCopy(Keyspace old, Keyspace next) {
+  private boolean needsCopy(Keyspace old, Keyspace next) {
     // A lower n copies even if w was n: a remaining owner may be a dead node's empty successor.
-    return next.n() != old.n() || old.w() < next.w() || becomesLinearizable(old, next);
+    return next.n() != old.n() || old.w() < next.w() || gainsRules(old, next);
   }
 
   /**
@@ -197,7 +246,77 @@ public record KeyspaceChange(
         to,
         (old, next) ->
             needsCopy(old, next)
-                && (becomesLinearizable(old, next) || place >= old.n() || old.n() - old.w() > 1));
+                && (gainsRules(old, next) || place >= old.n() || old.n() - old.w() > 1));
+  }
+
+  /** Whether all owners must get all rows, because the keys become strict or linearizable. */
+  private boolean gainsRules(Keyspace old, Keyspace next) {
+    return becomesLinearizable(old, next) || (isStrictAfter(next) && !isStrictBefore(old));
+  }
+
+  private boolean isStrictBefore(Keyspace old) {
+    return old.isLinearizable()
+        || (quorums == Quorums.STRICT && old.consistency().isTransactional());
+  }
+
+  private boolean isStrictAfter(Keyspace next) {
+    return next.isLinearizable()
+        || (quorums != Quorums.SLOPPY && next.consistency().isTransactional());
+  }
+
+  /** Whether every node takes the key for strict, whichever of two adjacent steps it is at. */
+  public boolean isStrictEverywhere(EntryId key) {
+    return isStrictAfter(to.of(key)) && (!isUnderWay() || isStrictBefore(from.of(key)));
+  }
+
+  /** Whether transactional keys have sloppy quorums, or are still leaving them behind. */
+  public boolean hasSloppyKeys() {
+    return quorums == Quorums.SLOPPY ? hasTransactionalLevel(to) : isLeavingSloppyQuorums();
+  }
+
+  /**
+   * Whether this change is under way, and gives strict quorums to keys that are transactional
+   * already.
+   */
+  public boolean isLeavingSloppyQuorums() {
+    return quorums == Quorums.BECOMING_STRICT
+        && isUnderWay()
+        && from.anyKey(
+            to,
+            (old, next) -> old.consistency() == Consistency.TRANSACTIONAL && isStrictAfter(next));
+  }
+
+  private static boolean hasTransactionalLevel(Keyspaces keyspaces) {
+    return keyspaces.all().stream().anyMatch(one -> one.consistency() == Consistency.TRANSACTIONAL);
+  }
+
+  /** Whether the step {@link Step#COPY} waits for the owners' votes. */
+  public boolean awaitsVotes() {
+    return from.anyKey(
+        to, (old, next) -> gainsRules(old, next) || (isStrictAfter(next) && next.n() != old.n()));
+  }
+
+  /**
+   * The n of each strict keyspace, for which owners keep votes.
+   *
+   * @param first the step from which on those of the new keyspaces are among them
+   */
+  public Set<Integer> votedCopies(Step first) {
+    Set<Integer> copies = new TreeSet<>();
+    if (isUnderWay()) {
+      from.all().stream().filter(this::isStrictBefore).forEach(old -> copies.add(old.n()));
+    }
+    if (step.compareTo(first) >= 0) {
+      to.all().stream().filter(this::isStrictAfter).forEach(next -> copies.add(next.n()));
+    }
+    return copies;
+  }
+
+  /** Whether any member may take some keys for strict, now or in the next step. */
+  public boolean involvesStrict() {
+    return involvesLinearizable()
+        || (quorums != Quorums.SLOPPY && to.hasTransactional())
+        || (quorums == Quorums.STRICT && isUnderWay() && from.hasTransactional());
   }
 
   static boolean becomesLinearizable(Keyspace old, Keyspace next) {
@@ -211,7 +330,7 @@ public record KeyspaceChange(
 
   /** Whether any member may take some keys for linearizable, now or in the next step. */
   public boolean involvesLinearizable() {
-    return isLinearizableFrom(Step.PREPARE);
+    return to.hasLinearizable() || (isUnderWay() && from.hasLinearizable());
   }
 
   /** Whether some keys have fewer owners afterwards. */
@@ -227,11 +346,5 @@ public record KeyspaceChange(
     }
     KeyspaceChange further = step.compareTo(other.step) >= 0 ? this : other;
     return !further.isForced && (isForced || other.isForced) ? further.forced() : further;
-  }
-
-  /** Whether any keys are linearizable, counting those that become so only from this step on. */
-  public boolean isLinearizableFrom(Step first) {
-    return (isUnderWay() && from.hasLinearizable())
-        || (to.hasLinearizable() && step.compareTo(first) >= 0);
   }
 }

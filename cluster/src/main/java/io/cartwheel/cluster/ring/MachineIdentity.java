@@ -11,9 +11,11 @@ import org.jspecify.annotations.NullMarked;
  * @param id the same for all processes on the machine, also in containers; empty if unknown
  * @param addresses the IP addresses of its network interfaces other than loopback, spelled as in
  *     {@code host:port}
+ * @param directory tells the node's data directory from a copy of it on this machine; empty if
+ *     unknown
  */
 @NullMarked
-public record MachineIdentity(String id, Set<String> addresses) {
+public record MachineIdentity(String id, Set<String> addresses, String directory) {
   public static final MachineIdentity UNKNOWN = of("");
 
   public MachineIdentity {
@@ -22,6 +24,11 @@ public record MachineIdentity(String id, Set<String> addresses) {
 
   /** A machine whose addresses are not known. */
   public static MachineIdentity of(String id) {
-    return new MachineIdentity(id, Set.of());
+    return new MachineIdentity(id, Set.of(), "");
+  }
+
+  /** Stays the same for as long as the operating system keeps the node's unsynced writes. */
+  public String pageCache() {
+    return id + " " + directory;
   }
 }

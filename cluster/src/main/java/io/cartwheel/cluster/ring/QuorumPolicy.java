@@ -101,6 +101,14 @@ public record QuorumPolicy(int n, int r, int w, int leastW, int surplus, boolean
     return read().and(write(0));
   }
 
+  /**
+   * Whether an owner that has lost rows or locks must not count. It may if every transaction locks
+   * all owners: any quorum then includes one that has lost nothing.
+   */
+  public boolean needsVotes() {
+    return Math.max(r, w) < n;
+  }
+
   /** Half of the owners, rounded up: a majority of three, but either one of two. */
   public Quorum half() {
     return new Quorum((n + 1) / 2);

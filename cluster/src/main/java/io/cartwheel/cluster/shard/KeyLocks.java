@@ -19,8 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The keys of one shard that transactions have locked at this node, and who waits for them. In
- * memory; transactions also store those of linearizable keys. On the shard's loop, except where
- * noted.
+ * memory; transactions also store those of strict keys. On the shard's loop, except where noted.
  *
  * <p>Waiting is a long poll: nobody waits here for longer than a moment. A request that is still
  * locked out then goes back to its origin, which knows that the node is alive, and asks again. So

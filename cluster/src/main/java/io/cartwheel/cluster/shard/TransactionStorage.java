@@ -51,5 +51,8 @@ public interface TransactionStorage {
   void stageChunk(byte[] name, byte @Nullable [] value);
 
   /** From any thread. */
+  EarlyMerges earlyMerges();
+
+  /** From any thread. */
   OptimisticReads reads();
 }

@@ -79,7 +79,7 @@ public enum Condition {
       Severity.DEGRADED,
       "Keys blocked",
       "holding blocked keys",
-      "Bring those nodes back. If they are lost for good, remove them, and send RING UNBLOCK to this one."),
+      "Bring those nodes back. If they are lost for good, remove them, and send RING UNBLOCK to any node."),
   STORAGE_STALLED(
       Severity.DEGRADED,
       "Stalled",
@@ -118,8 +118,8 @@ public enum Condition {
   WITHOUT_VOTE(
       Severity.WARNING,
       "No vote",
-      "not yet counted for linearizable keys",
-      "It is copying them from both other owners. Keep all nodes up until that has ended."),
+      "not yet counted for transactional keys",
+      "It is comparing its data with all other owners. Keep all nodes up until that has ended."),
   SETTINGS_DIFFER(
       Severity.WARNING,
       "Settings differ",

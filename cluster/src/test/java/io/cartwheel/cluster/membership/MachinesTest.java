@@ -38,7 +38,7 @@ class MachinesTest {
   void gatewayThatAnnouncesNoRealHost_recognizesTheAddressesOfItsMachine() {
     start(
         "localhost:0",
-        new MachineIdentity("", Set.of("[fd00::2]")),
+        new MachineIdentity("", Set.of("[fd00::2]"), ""),
         "[fd00::1]:16380",
         "[fd00::2]:16380");
 

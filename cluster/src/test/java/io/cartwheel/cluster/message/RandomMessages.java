@@ -189,6 +189,8 @@ final class RandomMessages {
       return random.nextBoolean()
           ? Seek.toKey(random.nextLong(), bytes(random.nextInt(100)))
           : Seek.toRank(random.nextLong(), count());
+    } else if (type == int.class && name.equals("copies")) {
+      return 1 + random.nextInt(Keyspace.MAX_N);
     } else if (type == Load.class) {
       return new Load(count(), count(), count());
     } else if (type == int.class || type == Integer.class) {
@@ -268,7 +270,8 @@ final class RandomMessages {
           keyspaces(),
           (KeyspaceChange.Step) value(KeyspaceChange.Step.class, "step"),
           random.nextBoolean(),
-          random.nextBoolean());
+          random.nextBoolean(),
+          (KeyspaceChange.Quorums) value(KeyspaceChange.Quorums.class, "quorums"));
     } else if (type == PartitionTable.class) {
       return random.nextInt(4) == 0 ? null : table();
     } else if (type == PartitionTable.Entry.class) {

@@ -24,24 +24,34 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A slow owner is not a dead one: no fallback may answer, or be locked, in its place. */
+/**
+ * A slow owner is not a dead one: no fallback may answer, or be locked, in its place. The cluster
+ * has sloppy quorums.
+ */
 @Tag("slow")
 class StalledOwnersTest extends TransactionCluster {
   private final List<TransactionRun<List<String>>> runs = new ArrayList<>();
 
   /** The preference list of all keys with the tag {@code a}: three owners, then the fallbacks. */
-  private List<Machine> nodes;
+  List<Machine> nodes;
 
-  private void start(int size, Consistency level) {
+  void chooseQuorums(SimulatedCluster unstarted) {
+    unstarted.keepSloppyQuorums();
+  }
+
+  void start(int size, Consistency level) {
     Keyspace keyspace = SimulatedCluster.keyspace("", 3, 2, 2).atLevel(level);
-    start(new SimulatedCluster(directory, 1, size, 1, new Keyspaces(List.of(keyspace))));
+    SimulatedCluster unstarted =
+        new SimulatedCluster(directory, 1, size, 1, new Keyspaces(List.of(keyspace)));
+    chooseQuorums(unstarted);
+    start(unstarted);
     cluster.time.advanceMillis(3_000);
     nodes = cluster.preferenceList("a");
     run(0, push("a", "job"), set("{a}text", "v"));
     awaitQuiet();
   }
 
-  private int at(int place) {
+  int at(int place) {
     return nodes.get(place).index;
   }
 

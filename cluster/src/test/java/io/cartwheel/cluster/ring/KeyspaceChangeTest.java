@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.ring.KeyspaceChange.Step;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +32,7 @@ class KeyspaceChangeTest {
   }
 
   private static KeyspaceChange change(Keyspaces from, Keyspaces to) {
-    return KeyspaceChange.initial(from).replacedBy(to, false, from);
+    return KeyspaceChange.initial(from).replacedBy(to, false, from, DataFormat.SUPPORTED.newest());
   }
 
   private static KeyspaceChange change(Keyspace from, Keyspace to) {
@@ -128,7 +129,11 @@ class KeyspaceChangeTest {
     KeyspaceChange other = change(first, keyspace(Database.ALL, "", 2, 1, 2));
     List<KeyspaceChange> all =
         List.of(
-            one, one.next(), one.forced(), other, one.replacedBy(one.from(), false, one.from()));
+            one,
+            one.next(),
+            one.forced(),
+            other,
+            one.replacedBy(one.from(), false, one.from(), DataFormat.SUPPORTED.newest()));
 
     for (KeyspaceChange a : all) {
       for (KeyspaceChange b : all) {

@@ -1,12 +1,14 @@
 package io.cartwheel.cluster.simulate;
 
 import io.cartwheel.cluster.request.Failure;
+import io.cartwheel.cluster.ring.Keyspace;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Judges a run with transactions. Each write appends its number to logs that it has read, so every
@@ -16,6 +18,7 @@ import java.util.TreeSet;
  * job is missing. While at most one node is faulty, the dependencies between transactions and reads
  * have no cycle, real-time order included. Stalls do not count as faults. Without faults, and for
  * the transactional keys of a run with long stalls or gateways, that holds for plain writes too.
+ * With gateways it holds under any faults, unless several machines lose unsynced writes.
  */
 final class TransactionOracle {
   final List<LoggedRequest> requests = new ArrayList<>();
@@ -28,14 +31,28 @@ final class TransactionOracle {
   }
 
   boolean isIsolated() {
+    return hasOneVictim() || isStrictlySerializable();
+  }
+
+  private boolean hasOneVictim() {
     return plan.victim() != TransactionPlans.ANY_NODE;
+  }
+
+  /**
+   * The transactional keys of a run with gateways can lose only what several machines had not
+   * synced.
+   */
+  private boolean isStrictlySerializable() {
+    return plan.gateways() > 0
+        && (plan.keyspaces().all().get(0).fsync() == Keyspace.Fsync.ALWAYS
+            || Stream.of(Fault.CRASH, Fault.CRASH_MANY, Fault.CRASH_ALL).noneMatch(plan::has));
   }
 
   void onFailed(LoggedRequest request, Failure failure) {
     if (failure instanceof Failure.Defect || plan.isUntroubled()) {
       throw new Violation(request + " ends with " + failure);
     }
-    if (isIsolated()
+    if (hasOneVictim()
         && request.isTransaction
         && request.node != plan.victim()
         && !plan.has(Fault.MOVED)

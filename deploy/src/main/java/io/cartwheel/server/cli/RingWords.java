@@ -31,7 +31,8 @@ final class RingWords {
           "where");
 
   private static final Set<String> CLUSTER_CHANGES =
-      Set.of("clear", "commit", "dismiss", "join", "leave", "remove", "replace", "weight");
+      Set.of(
+          "clear", "commit", "dismiss", "join", "leave", "remove", "replace", "unblock", "weight");
 
   /** These concern the cluster, and their second word says whether they change it. */
   private static final Set<String> WITH_ACTION =
@@ -41,16 +42,7 @@ final class RingWords {
 
   private static final Set<String> ABOUT_ONE_NODE =
       Set.of(
-          "compact",
-          "drain",
-          "hints",
-          "oktostop",
-          "repair",
-          "retire",
-          "scrub",
-          "sync",
-          "unblock",
-          "undrain");
+          "compact", "drain", "hints", "oktostop", "repair", "retire", "scrub", "sync", "undrain");
 
   private RingWords() {}
 

@@ -11,6 +11,7 @@ import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
@@ -25,8 +26,17 @@ final class LocalMachine {
 
   private LocalMachine() {}
 
-  static MachineIdentity identity() {
-    return new MachineIdentity(bootId(), addresses());
+  static MachineIdentity identity(Path dataDirectory) {
+    return new MachineIdentity(bootId(), addresses(), fileKey(dataDirectory));
+  }
+
+  /** The device and the inode, which a copy or a restored snapshot does not keep. */
+  private static String fileKey(Path directory) {
+    try {
+      return String.valueOf(Files.readAttributes(directory, BasicFileAttributes.class).fileKey());
+    } catch (IOException e) {
+      return "";
+    }
   }
 
   private static String bootId() {

@@ -6,6 +6,7 @@ import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.transport.handshake.PeerSecurity;
 import io.cartwheel.cluster.version.BlockLayout;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -29,7 +30,7 @@ final class NodeSettingsMapper {
             settings.respAnnounce(),
             settings.clusterAnnounce(),
             settings.tlsAnnounce(),
-            LocalMachine.identity()),
+            LocalMachine.identity(Path.of(settings.text("node.data-dir")))),
         new NodeSettings.Peering(
             settings.isGateway() ? List.of() : settings.hosts("peer"),
             settings.peerPort(),

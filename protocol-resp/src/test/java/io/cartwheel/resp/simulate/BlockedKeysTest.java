@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A lock that only missing nodes can decide holds up nothing but the commands that need it. */
 @Tag("long")
 @Tag("simulation")
-class BlockedKeysTest extends LinearizableScenario {
+class BlockedKeysTest extends StrictScenario {
   /** Less than one long poll at a lock. */
   private static final long PROMPT_MILLIS = 25;
 
@@ -138,7 +138,7 @@ class BlockedKeysTest extends LinearizableScenario {
     for (int i = 0; i < MANY; i++) {
       waiting.add(begin(c, "EVAL", PUSH_UNDECLARED, 1, neighbour(i % 50), key));
     }
-    simulation.time.advanceMillis(1_000);
+    simulation.time.advanceMillis(2_000);
     assertEquals("1", promptly(c, "EVAL", PUSH_UNDECLARED, 1, neighbour(0), neighbour(MANY)));
     unblock();
     waiting.forEach(this::replyTo);
@@ -149,26 +149,31 @@ class BlockedKeysTest extends LinearizableScenario {
   @Test
   void keyWithoutAMajority_holdsUpNoOtherKey() {
     String served = keyWithout(a, b);
-    kill(a, b);
+    kill(a);
     simulation.time.advanceMillis(3_000);
+    b.pause();
     List<Call> waiting =
         List.of(begin(c, "EXISTS", served, key), begin(c, "EVAL", PUSH_UNDECLARED, 1, served, key));
-    simulation.time.advanceMillis(500);
+    simulation.time.advanceMillis(LONG_MILLIS);
 
-    assertEquals("1", promptly(c, "INCR", served));
-    waiting.forEach(call -> assertNull(call.reply, call.toString()));
-    simulation.time.advanceMillis(2_500);
     waiting.forEach(call -> assertTrue(call.toString().contains("-NOQUORUM"), call.toString()));
+    assertEquals("1", promptly(c, "INCR", served));
+    assertTrue(promptly(c, "EXISTS", served, key).startsWith("-NOQUORUM"));
+    Call script = begin(c, "EVAL", PUSH_UNDECLARED, 1, served, key);
+    simulation.time.advanceMillis(100);
+    assertTrue(script.toString().contains("-NOQUORUM"), script.toString());
     assertEquals("1", ask(c, "GET", served));
   }
 
   @Test
   void commandWithoutAMajority_runsWhenAnOwnerReturnsInTime() {
-    kill(a, b);
+    kill(a);
     simulation.time.advanceMillis(3_000);
+    b.pause();
     Call push = begin(c, "RPUSH", key, "x");
     simulation.time.advanceMillis(500);
-    a.start();
+
+    b.resume();
     assertEquals("2", replyTo(push));
   }
 
@@ -177,8 +182,8 @@ class BlockedKeysTest extends LinearizableScenario {
     ask(b, "PEXPIRE", key, 1_000);
     ask(b, "HSETEX", neighbour(0), "PX", 1_000, "FIELDS", 2, "kept", "v", "lost", "v");
     String renewal =
-        "redis.call('PERSIST', KEYS[1]) redis.call('HPERSIST', KEYS[2], 'FIELDS', 1, 'kept')";
-    block("EVAL", renewal, 2, key, neighbour(0));
+        "redis.call('PERSIST', ARGV[1]) redis.call('HPERSIST', ARGV[2], 'FIELDS', 1, 'kept')";
+    blockAt(() -> executeScript(renewal, key, neighbour(0)));
     simulation.time.advanceMillis(LONG_MILLIS);
     unblock();
     assertEquals("0", ask(c, "LRANGE", key, 0, -1));
@@ -265,12 +270,16 @@ class BlockedKeysTest extends LinearizableScenario {
     block("RPUSH", key, "x");
   }
 
-  /** Commits a command at one witness, which then fails together with the executor. */
   private void block(Object... command) {
+    blockAt(() -> execute(command));
+  }
+
+  /** Commits a command at one witness, which then fails together with the executor. */
+  private void blockAt(Runnable command) {
     lose("StoreRecord", otherWitness);
     lose(APPLY, a, b, c);
-    begin(executor, command);
-    awaitSent(APPLY);
+    command.run();
+    awaitCommit();
     kill(executor, witness);
     losses.clear();
     simulation.time.advanceMillis(500);

@@ -50,7 +50,9 @@ public final class CarryRuns {
         case LINEARIZABLE ->
             !CarryOracle.appliesTo(Setup.strict(seed))
                 ? Map.of()
-                : WorkloadRun.runStrict(Setup.strict(seed), tools, directory, false).counts();
+                : WorkloadRun.runStrict(
+                        Setup.strict(seed), Consistency.LINEARIZABLE, tools, directory, false)
+                    .counts();
         case COMBINED ->
             CombinedRun.run(Combination.of(seed), tools, directory, false).report().counts();
       };

@@ -168,6 +168,9 @@ final class CombinedRun {
     }
     site.clients.burstsPerTurn = BURSTS_PER_TURN;
     site.startFallible(combination.level());
+    if (combination.level() == Consistency.TRANSACTIONAL && combination.seed() % 3 == 1) {
+      site.setFsyncAlways();
+    }
     for (String prefix : List.of(SessionWorkload.SESSIONS, SessionWorkload.CACHE)) {
       site.setKeyspace(
           prefix, "CONSISTENCY", "eventual", "CONFLICTS", "newest", "FSYNC", "everysec");
@@ -202,16 +205,14 @@ final class CombinedRun {
       boolean evicts = combination.has(Feature.CACHES) && database == cachedDatabase;
       workloads.add(new InDatabase(database, site -> new SessionWorkload(site, expires, evicts)));
     }
-    if (first.level() == Consistency.TRANSACTIONAL) {
+    if (first.isTransactional()) {
       workloads.add(new InDatabase(cachedDatabase, SharingWorkload::new));
-    }
-    if (combination.takesPoints()) {
-      workloads.add(new InDatabase(0, PointWorkload::new));
-    }
-    if (first.isLinearizable()) {
       workloads.add(
           new InDatabase(
               first.any(databases), expires ? LeaseWorkload::new : VersionWorkload::new));
+    }
+    if (combination.takesPoints()) {
+      workloads.add(new InDatabase(0, PointWorkload::new));
     }
     return workloads;
   }

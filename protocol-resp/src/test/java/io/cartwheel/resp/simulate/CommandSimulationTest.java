@@ -91,6 +91,22 @@ class CommandSimulationTest {
         seed ->
             WorkloadRun.runStrict(
                 Setup.strict(seed),
+                Consistency.LINEARIZABLE,
+                Files.createTempDirectory(directory, "seed"),
+                SEEDS.isSingle()));
+  }
+
+  @Test
+  @Tag("long")
+  @Tag("safety")
+  void transactionalKeys_areStrictlySerializable() throws IOException {
+    SEEDS.run(
+        "CommandSimulationTest#transactional*",
+        Setup::strict,
+        seed ->
+            WorkloadRun.runStrict(
+                Setup.strict(seed),
+                Consistency.TRANSACTIONAL,
                 Files.createTempDirectory(directory, "seed"),
                 SEEDS.isSingle()));
   }
@@ -114,14 +130,10 @@ class CommandSimulationTest {
   void consistencyLevels_needNoExcuseForIsolation(Consistency level) throws IOException {
     for (long seed = FIRST; seed < FIRST + Tier.size(8, 8, 200); seed++) {
       Setup setup = Setup.of(seed);
-      // Beyond one faulty node, transactional keys drop concurrent values that the oracles look
-      // for.
-      if (level == Consistency.LINEARIZABLE || !setup.hasSeveralFaults()) {
-        Path own = Files.createTempDirectory(directory, "seed");
-        assertDoesNotThrow(
-            () -> WorkloadRun.run(setup, level, List.of(WORKLOADS.split(",")), own, false),
-            setup.toString());
-      }
+      Path own = Files.createTempDirectory(directory, "seed");
+      assertDoesNotThrow(
+          () -> WorkloadRun.run(setup, level, List.of(WORKLOADS.split(",")), own, false),
+          setup.toString());
     }
   }
 

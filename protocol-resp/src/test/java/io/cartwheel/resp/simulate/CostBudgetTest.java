@@ -123,9 +123,17 @@ class CostBudgetTest {
   private void checkAtGateway(int members, Map<String, Function<Simulation, CostLoad>> loads)
       throws IOException {
     Map<String, Function<Simulation, CostLoad>> rows = new LinkedHashMap<>();
-    loads.forEach(
-        (name, load) -> rows.put("gateway-" + name, load.compose(CostBudgetTest::withGateway)));
+    loads.forEach((name, load) ->
+        rows.put(
+            "gateway-" + name,
+            load.compose(CostBudgetTest::withGateway).compose(CostBudgetTest::afterFirstSweep)));
     check(members, 1, Consistency.TRANSACTIONAL, rows);
+  }
+
+  /** A load of two seconds would be charged with the whole of a sweep that comes every fifteen. */
+  private static Simulation afterFirstSweep(Simulation cluster) {
+    cluster.time.advanceMillis(5_000);
+    return cluster;
   }
 
   @Test

@@ -107,7 +107,7 @@ enum Excuse {
   }
 
   /** Whether a consistency level leaves the anomaly possible. */
-  boolean appliesAt(Consistency level, Exposure exposure) {
+  boolean appliesAt(Consistency level) {
     return this == STALE_WAITER
         || this == POP_IN_DOUBT
         || this == MESSAGE_ORDER
@@ -115,7 +115,6 @@ enum Excuse {
         || this == MISSING_EVENT
         || this == SENT_WRITE
         || this == CLOSED_WITHOUT_PAUSE
-        || level == Consistency.EVENTUAL
-        || (level == Consistency.TRANSACTIONAL && exposure.hasSeveralFaults());
+        || level == Consistency.EVENTUAL;
   }
 }

@@ -66,6 +66,7 @@ final class FaultSchedule {
   private boolean stopped;
   private @Nullable ClockFaults clocks;
   private boolean awaitsCommit;
+  private boolean hasLostPower;
   private BiPredicate<String, Message> isOfLostStep = (to, message) -> false;
 
   FaultSchedule(Simulation simulation, VirtualNetwork network) {
@@ -171,11 +172,7 @@ final class FaultSchedule {
       case BRIEF_STALLS -> stall(victim, Stalls.BRIEF_MILLIS);
       case LONG_STALLS -> stall(victim, Stalls.LONG_MILLIS);
       case LOST_STEP -> loseStep(group);
-      case POWER_LOSS -> {
-        Runnable restart = kill(group);
-        group.forEach(node -> node.disk().losePower());
-        yield restart;
-      }
+      case POWER_LOSS -> losePower(simulation.syncsEveryWrite() ? group : onlyOnce(victim));
       case LOST_DISK -> operator.mayLoseDisk() ? loseDisk(victim) : () -> {};
       case LOW_DISK -> {
         victim.isDiskLow = true;
@@ -243,6 +240,19 @@ final class FaultSchedule {
     return message instanceof Message.Batch batch
         ? batch.messages().stream().anyMatch(part -> isOfStep(part, step))
         : message.getClass().getSimpleName().matches(step);
+  }
+
+  /** "With `everysec`, one machine's power loss breaks nothing." (concepts/guarantees.md) */
+  private List<SimulatedNode> onlyOnce(SimulatedNode victim) {
+    List<SimulatedNode> victims = hasLostPower ? List.of() : List.of(victim);
+    hasLostPower = true;
+    return victims;
+  }
+
+  private Runnable losePower(List<SimulatedNode> victims) {
+    Runnable restart = kill(victims);
+    victims.forEach(node -> node.disk().losePower());
+    return restart;
   }
 
   private Runnable loseDisk(SimulatedNode victim) {

@@ -25,23 +25,28 @@ record GatewayRun(Setup setup, Consistency level) {
 
   static GatewayRun of(long seed) {
     Consistency level = List.of(Consistency.values()).get((int) (seed % 3));
-    Setup drawn = level == Consistency.LINEARIZABLE ? Setup.strict(seed) : Setup.of(seed);
+    Setup drawn = isStrict(seed, level) ? Setup.strict(seed) : Setup.of(seed);
     Set<Fault> faults =
         EnumSet.of(new SplittableRandom(~seed).nextBoolean() ? Fault.KILL : Fault.PAUSE);
-    // Transactional keys stay isolated through one failure at a time, and an outage admits no
-    // other.
-    if (level != Consistency.TRANSACTIONAL) {
-      faults.addAll(drawn.faults());
-    }
+    faults.addAll(drawn.faults());
+    // An outage admits no other fault.
     return new GatewayRun(drawn.hasAny(Fault.OUTAGE) ? drawn : drawn.with(faults), level);
+  }
+
+  /**
+   * Half of the runs on transactional keys have the faults and the workloads of linearizable ones.
+   */
+  private static boolean isStrict(long seed, Consistency level) {
+    return level == Consistency.LINEARIZABLE
+        || (level == Consistency.TRANSACTIONAL && seed % 2 == 0);
   }
 
   Simulation.Report run(Path directory, boolean verbose) {
     Simulation simulation = new Simulation(setup, directory, verbose);
 
     try {
-      if (level == Consistency.LINEARIZABLE) {
-        simulation.startFallible(level);
+      if (isStrict(setup.seed(), level)) {
+        simulation.startStrictAt(level);
       } else {
         simulation.nodes.forEach(SimulatedNode::useTinyBlocks);
         simulation.startAt(level);
@@ -58,7 +63,7 @@ record GatewayRun(Setup setup, Consistency level) {
 
   /** Without the import, which only members run. */
   private List<Workload> workloadsOf(Simulation simulation) {
-    return level == Consistency.LINEARIZABLE
+    return isStrict(setup.seed(), level)
         ? Stream.concat(
                 WorkloadRun.strictWorkloads(simulation).stream(),
                 Stream.of(new MessageWorkload(simulation)))

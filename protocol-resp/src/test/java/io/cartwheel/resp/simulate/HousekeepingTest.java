@@ -123,8 +123,10 @@ class HousekeepingTest extends GatewayFixture {
     Map<Cost, Double> costs = costs(List.of("OK"), "FLUSHDB", "ASYNC");
 
     assertTrue(costs.get(Cost.MESSAGES) < 2.5 * KEYS, costs::toString);
+    // Each owner of a transactional key also logs the beginning and the end of its lock.
+    int lockEntries = level.isTransactional() ? 6 : 0;
     assertTrue(
-        simulation.meter.diskWork().rowsStored() < 3.2 * KEYS,
+        simulation.meter.diskWork().rowsStored() < (3.2 + lockEntries) * KEYS,
         simulation.meter.diskWork()::toString);
     assertEquals(List.of(), ask("KEYS", "*"));
   }

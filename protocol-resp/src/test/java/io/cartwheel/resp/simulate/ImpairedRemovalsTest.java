@@ -57,7 +57,7 @@ class ImpairedRemovalsTest extends RemovalFixture {
 
   @Test
   void twoLaggingOwners_ruleOutARewrite() {
-    start(5, Consistency.TRANSACTIONAL, SMALL_BYTES);
+    startSloppy(5, SMALL_BYTES);
     fillList("log", SIZE);
     ownersOf("log").subList(0, 2).forEach(node -> node.setDiskFull(true));
     pass(3_000);
@@ -66,7 +66,7 @@ class ImpairedRemovalsTest extends RemovalFixture {
 
   @Test
   void withoutTheProof_loneDeletesTakeSeveralTransactions_andOverwritesAreRefused() {
-    start(5, Consistency.TRANSACTIONAL, SMALL_BYTES);
+    startSloppy(5, SMALL_BYTES);
     List<String> keys = IntStream.range(0, 4).mapToObj(i -> "{log}" + i).toList();
     keys.forEach(key -> fillList(key, SIZE));
     List<SimulatedNode> owners = ownersOf(keys.get(0));
@@ -85,7 +85,7 @@ class ImpairedRemovalsTest extends RemovalFixture {
 
   @Test
   void delete_sparesWhatOnlyTheCommitRecordHas() {
-    start(7, Consistency.TRANSACTIONAL, 4 << 20);
+    startSloppy(7, 4 << 20);
     // The witnesses are owners of a transaction's first key.
     String first =
         IntStream.range(0, 1_000)

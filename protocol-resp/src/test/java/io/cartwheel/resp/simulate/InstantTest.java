@@ -260,7 +260,8 @@ class InstantTest {
             "Lock.*");
 
     assertEquals("OK", replyTo(script));
-    assertEquals(1, delays);
+    assertEquals(
+        2, delays, "the optimistic attempt gives up on the slow link, and one more locks first");
   }
 
   @Test

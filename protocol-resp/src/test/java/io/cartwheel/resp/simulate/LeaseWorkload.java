@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * For linearizable keys. Clients take, renew and read leases by plain commands, transactions and
+ * For the higher levels. Clients take, renew and read leases by plain commands, transactions and
  * scripts, and {@link LeaseHistory} judges. One lease is far shorter than the waits that faults
  * cause. The others, a string and a hash field, can outlast a pause.
  */

@@ -1,9 +1,13 @@
 package io.cartwheel.resp.simulate;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.node.Node;
+import io.cartwheel.cluster.node.NodeProbe;
 import io.cartwheel.cluster.ring.Consistency;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.threshold.ClusterThreshold;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -50,8 +54,12 @@ class LocalMergeTest extends RemovalFixture {
 
     assertEquals("+OK", client.reply());
     pass(20);
-    // The other owners are silent, so only the executor's replica can answer.
-    ownersOf(late).stream().filter(node -> node != executor).forEach(node -> node.setPaused(true));
-    client.expect("GET " + late + " R 1", "$6 marker");
+    Node node = executor.process().node();
+    Key key = new Key(late.getBytes(UTF_8));
+    int shard = NodeProbe.ownersOf(node, key).partition() % simulation.setup.loops();
+    assertEquals(
+        1,
+        NodeProbe.rows(node, shard).lookup().ifResident(key).row().count(),
+        "versions at the executor");
   }
 }

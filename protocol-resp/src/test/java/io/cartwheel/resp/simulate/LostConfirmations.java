@@ -18,6 +18,11 @@ import org.jspecify.annotations.Nullable;
 final class LostConfirmations {
   private static final int ATTEMPTS = 3;
 
+  /**
+   * The executor has given up by then. As an owner, it may have a copy of the record to deliver.
+   */
+  private static final long DOUBT_MILLIS = 45_000;
+
   private record Request(String sender, long id) {}
 
   private final Simulation simulation;
@@ -50,6 +55,7 @@ final class LostConfirmations {
           && executors.putIfAbsent(record.attemptId(), from) == null) {
         executor = from;
         attemptsLeft--;
+        simulation.time.afterMillis(DOUBT_MILLIS, () -> executors.put(record.attemptId(), ""));
         window.hit(
             simulation.nodes,
             simulation.allNodes().stream().filter(node -> node.address.equals(from)).toList());

@@ -260,10 +260,12 @@ class MessageOrderTest extends GatewayFixture {
   @Test
   void transactionThatAwaitsItsLock_notifiesALaterSubscriber() {
     start(3, Consistency.LINEARIZABLE);
+    SimulatedNode gateway = startGateway();
+    pass(1_000);
     simulation.network.setWeather((from, to, message, nanos) ->
         new VirtualNetwork.Passage(
-            List.of(FaultSchedule.isOfStep(message, "Lock.*") ? 100_000_000L : nanos), true));
-    InlineClient writer = at(other(0)).send("INCR key");
+            List.of(FaultSchedule.isOfStep(message, "(Try)?Lock.*") ? 100_000_000L : nanos), true));
+    InlineClient writer = at(gateway).send("INCR key");
     pass(5);
 
     InlineClient subscriber = subscribeToEvents();

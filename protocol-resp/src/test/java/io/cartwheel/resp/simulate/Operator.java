@@ -13,6 +13,7 @@ import io.cartwheel.cluster.state.Condition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Changes the ring and the consistency level while faults go on, and repeats what they undo. */
@@ -212,21 +213,23 @@ final class Operator {
             .allMatch(owners -> owners.committed().equals(owners.wanted()));
   }
 
-  /** Lowers the level, and raises it again once that is done. */
+  /** Changes the level, and changes it back once that is done. */
   void changeLevel() {
     if (isChangingLevel) {
       return;
     }
     isChangingLevel = true;
     periods.get(periods.size() - 1).untilNanos = simulation.time.monotonicNanos();
-    Consistency lower = simulation.any(List.of(Consistency.EVENTUAL, Consistency.TRANSACTIONAL));
+    Consistency other =
+        simulation.any(
+            Stream.of(Consistency.values()).filter(level -> level != simulation.level()).toList());
     inTurn(
         List.of(
-            () -> reach(lower),
-            () -> reach(Consistency.LINEARIZABLE),
+            () -> reach(other),
+            () -> reach(simulation.level()),
             () -> {
               simulation.count("changes of level");
-              simulation.log(() -> "linearizable again");
+              simulation.log(() -> simulation.level().word() + " again");
               beginPeriod();
               isChangingLevel = false;
               return true;

@@ -62,7 +62,7 @@ final class PowerLossPhase {
 
     for (OldKey key : keys) {
       ask(key.read());
-      key.check(first.isLinearizable() && key.change().isAcknowledged());
+      key.check(first.syncsEveryWrite() && key.change().isAcknowledged());
     }
     assertEquals(untouched, lastingKeysOfTheWorkloads(), "old keys after a power loss");
     new LinkedSites(first, first.sites.get(first.sites.size() - 1)).awaitEqualRows();

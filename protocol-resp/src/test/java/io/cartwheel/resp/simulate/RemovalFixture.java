@@ -26,6 +26,14 @@ abstract class RemovalFixture extends GatewayFixture {
     addGateway();
   }
 
+  /** Transactional keys before the finalization of version 9, whose rows can be in transit. */
+  void startSloppy(int members, long transactionBytes) {
+    prepareFallible(members, transactionBytes);
+    simulation.nodes.forEach(node -> node.build = Simulation.PREVIOUS_BUILD);
+    simulation.startSteadyAt(Consistency.TRANSACTIONAL);
+    addGateway();
+  }
+
   void prepareFallible(int members, long transactionBytes) {
     prepare(members);
     for (SimulatedNode node : simulation.nodes) {

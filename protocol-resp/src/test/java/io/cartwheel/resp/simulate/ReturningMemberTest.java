@@ -119,7 +119,7 @@ class ReturningMemberTest extends GatewayFixture {
   }
 
   @Test
-  void memberThatHasLostItsDisk_isPassedOverWithoutHints_forTheFirstFiveSecondsOfItsRefill() {
+  void memberThatHasLostItsDisk_isPassedOverWithoutHints_untilItHasItsVote() {
     SimulatedNode returning = ownersOf("kept").get(0);
     at(gateway).expect("INCR kept", ":1");
     at(gateway).expect("SET filler " + "v".repeat(1_000), "+OK");
@@ -135,14 +135,16 @@ class ReturningMemberTest extends GatewayFixture {
 
     pass(4_000);
     assertEquals(ownersOf("kept").get(1).address, coordinatorOfIncrement("kept"));
-    pass(1_000);
-    assertEquals(returning.address, coordinatorOfIncrement("kept"));
+    pass(2_000);
+    assertEquals(ownersOf("kept").get(1).address, coordinatorOfIncrement("kept"));
 
     List<SteadyClient> writers = startWriters();
     bytesPerSecond.set(0);
     awaitSafeStop(ownersOf("kept").get(1));
     finish(writers);
-    at(gateway).expect("GET kept", "$1 3");
+    pass(500);
+    assertEquals(returning.address, coordinatorOfIncrement("kept"));
+    at(gateway).expect("GET kept", "$1 4");
   }
 
   private int partitionOf(String key) {
@@ -153,7 +155,7 @@ class ReturningMemberTest extends GatewayFixture {
     Set<String> asked = new TreeSet<>();
     simulation.network.setWeather((from, to, message, nanos) -> {
       if (from.equals(gateway.address)
-          && (FaultSchedule.isOfStep(message, "Open") || FaultSchedule.isOfStep(message, "Lock"))) {
+          && FaultSchedule.isOfStep(message, "Open|Lock|LockAndFetch")) {
         asked.add(to);
       }
       return new VirtualNetwork.Passage(List.of(nanos), false);

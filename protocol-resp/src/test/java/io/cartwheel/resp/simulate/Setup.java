@@ -45,8 +45,8 @@ record Setup(long seed, int nodes, int loops, Set<Fault> faults, boolean isAcros
   }
 
   /**
-   * For linearizable keys. An eighth of the seeds has one long outage; the others combine up to six
-   * faults.
+   * For both higher levels. An eighth of the seeds has one long outage; the others combine up to
+   * six faults.
    */
   static Setup strict(long seed) {
     SplittableRandom random = new SplittableRandom(seed);

@@ -1,10 +1,13 @@
 package io.cartwheel.resp.simulate;
 
+import io.cartwheel.cluster.format.DataFormat;
+import io.cartwheel.cluster.format.VersionRange;
 import io.cartwheel.cluster.kit.FaultInjector;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.Tier;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.kit.Wire;
+import io.cartwheel.cluster.membership.stored.Build;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.node.Node;
 import io.cartwheel.cluster.node.NodeProbe;
@@ -30,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 final class Simulation {
   /** The errors that faults may cause. Workloads judge {@code -CONFLICT} themselves. */
   static final List<String> FAULT_ERRORS = List.of("-NOQUORUM", "-BUSY", "-CLUSTERDOWN");
+
+  static final Build PREVIOUS_BUILD =
+      new Build(new VersionRange(1, DataFormat.OLDEST_SERVED), _ -> true);
 
   /** How long a command may wait for a node that was killed, and for one that is only silent. */
   private static final long KILLED_WAIT_MILLIS = 2_000;
@@ -91,6 +97,7 @@ final class Simulation {
   private boolean healthy = true;
   private boolean hasLastingFault;
   private Consistency level = Consistency.EVENTUAL;
+  private boolean hasFsyncAlways;
 
   /**
    * @param trace a hash of all events and replies
@@ -198,6 +205,45 @@ final class Simulation {
     nodes.forEach(SimulatedNode::makeFallible);
     startAt(wanted);
     operator.beginPeriod();
+  }
+
+  /**
+   * As {@link #startFallible}, for a setup of {@link Setup#strict}. Transactional keys are synced
+   * in half of the seeds, and wherever a lost disk could meet a power loss.
+   */
+  void startStrictAt(Consistency wanted) {
+    startFallible(wanted);
+    if (wanted == Consistency.TRANSACTIONAL
+        && (Long.bitCount(setup.seed()) % 2 == 1
+            || (setup.hasAny(Fault.POWER_LOSS) && setup.hasAny(Fault.LOST_DISK, Fault.MOVE)))) {
+      setFsyncAlways();
+    }
+  }
+
+  /**
+   * As {@link #startFallible}, at the previous release's cluster version, ready to be finalized.
+   */
+  void startUnfinalized(Consistency wanted) {
+    Build next = new Build(DataFormat.SUPPORTED, _ -> true);
+    SimulatedNode last = nodes.get(1);
+    nodes.forEach(node -> node.build = next);
+    last.build = PREVIOUS_BUILD;
+    startFallible(wanted);
+    last.kill();
+    last.build = next;
+    last.start();
+    awaitConvergence();
+    time.advanceMillis(1_000);
+  }
+
+  void setFsyncAlways() {
+    setKeyspace("default", "FSYNC", "always");
+    hasFsyncAlways = true;
+  }
+
+  /** Whether no power loss may cost an acknowledged write. */
+  boolean syncsEveryWrite() {
+    return isLinearizable() || hasFsyncAlways;
   }
 
   Report report() {
@@ -454,8 +500,7 @@ final class Simulation {
     List<Exposure> exposures =
         calls.stream().distinct().flatMap(call -> keyUses.exposuresOf(call, windows)).toList();
     for (Excuse excuse : candidates) {
-      if (exposures.stream()
-          .anyMatch(key -> excuse.appliesTo(key) && excuse.appliesAt(ofKeys, key))) {
+      if (exposures.stream().anyMatch(key -> excuse.appliesTo(key) && excuse.appliesAt(ofKeys))) {
         count(excuse.name());
         return true;
       }

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * For linearizable keys. A script counts a key's version up, and replaces the key's contents by
+ * For the higher levels. A script counts a key's version up, and replaces the key's contents by
  * those of that version: a string, some members of a set, or nothing. Plain commands read the
  * contents. Each version must be handed out once, and each read must show a whole version that real
  * time allows. Some keys are seldom written, so that their tombstones are purged.

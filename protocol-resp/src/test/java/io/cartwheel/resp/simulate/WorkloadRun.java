@@ -110,15 +110,16 @@ final class WorkloadRun {
   }
 
   /** Runs a setup of {@link Setup#strict}, whose oracles accept no {@link Excuse}. */
-  static Report runStrict(Setup setup, Path directory, boolean verbose) {
-    return runStrict(setup, new CommandCopies(), directory, verbose);
+  static Report runStrict(Setup setup, Consistency level, Path directory, boolean verbose) {
+    return runStrict(setup, level, new CommandCopies(), directory, verbose);
   }
 
-  static Report runStrict(Setup setup, Copies copies, Path directory, boolean verbose) {
+  static Report runStrict(
+      Setup setup, Consistency level, Copies copies, Path directory, boolean verbose) {
     Simulation simulation = new Simulation(setup, directory, verbose);
     try {
       copies.prepare(simulation);
-      simulation.startFallible(Consistency.LINEARIZABLE);
+      simulation.startStrictAt(level);
       List<Workload> workloads = strictWorkloads(simulation);
       workloads.addAll(create(List.of(ConflictWorkload.NAME), simulation));
       runPhases(simulation, workloads, STRICT_FAULTY_MILLIS);

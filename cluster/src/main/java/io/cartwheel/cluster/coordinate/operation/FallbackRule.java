@@ -1,12 +1,15 @@
 package io.cartwheel.cluster.coordinate.operation;
 
+import io.cartwheel.cluster.message.ForwardMessages.Forwarded.Outcome;
 import io.cartwheel.cluster.ring.Consistency;
+import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Quorum;
 import io.cartwheel.cluster.shard.PeerHealth;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when a fallback may count toward the quorum of a read, a read-check, a lock or a commit.
@@ -17,23 +20,28 @@ import java.util.function.Predicate;
  * restarted, or has broken a lock, no longer knows all locks, so where those matter it counts like
  * a fallback until it is in sync.
  *
+ * <p>For {@linkplain Keyspace#isStrict strict} keys no fallback ever counts, and this rule only
+ * says how long their requests wait for owners.
+ *
  * <p>Plain writes are exempt. They depend on no earlier value, and any node can store them.
  *
  * @param level the consistency level of the keys
+ * @param isStrict whether any of them is strict
  * @param isForLock whether the quorum is to take a lock, or to store a transaction's rows
  */
-public record FallbackRule(RequestShard shard, Consistency level, boolean isForLock) {
+public record FallbackRule(
+    RequestShard shard, Consistency level, boolean isStrict, boolean isForLock) {
   /**
    * Bounds the wait where a request timeout is short: one stall, and the time to notice its end.
    */
   private static final long MAX_WAIT_MILLIS = 2 * Consistency.MAX_STALL_MILLIS;
 
   public static FallbackRule forRead(RequestShard shard, KeyReplicas key) {
-    return new FallbackRule(shard, key.keyspace().consistency(), false);
+    return new FallbackRule(shard, key.keyspace().consistency(), key.keyspace().isStrict(), false);
   }
 
   public static FallbackRule forLock(RequestShard shard, KeyReplicas key) {
-    return new FallbackRule(shard, key.keyspace().consistency(), true);
+    return new FallbackRule(shard, key.keyspace().consistency(), key.keyspace().isStrict(), true);
   }
 
   /** Whether fallbacks, and owners that {@link #mayHaveLostLocks}, count now. */
@@ -73,10 +81,22 @@ public record FallbackRule(RequestShard shard, Consistency level, boolean isForL
     return !shard.isConnecting() && !(level.isTransactional() && health.mayBePaused(owner));
   }
 
+  /**
+   * The refusal for a strict key that so many owners have failed that waiting is of no use; else
+   * null.
+   */
+  public @Nullable AttemptResult refusalOfMinority(Owners owners, Quorum quorum) {
+    if (!isStrict || shard.health().isWhole() || !needsFallbacks(owners.committed(), quorum)) {
+      return null;
+    }
+    int left = (int) owners.committed().stream().filter(shard.reachable()).count();
+    return AttemptResult.of(Outcome.UNREAD, Math.min(left, quorum.size() - 1), quorum.size());
+  }
+
   /** Whether an owner counts only like a fallback, unless it says that its replica is in sync. */
   public boolean mayHaveLostLocks(NodeName owner) {
-    // The locks of linearizable keys are stored.
-    return level != Consistency.LINEARIZABLE
+    // The locks of strict keys are stored.
+    return !isStrict
         && (isForLock || level.isTransactional())
         && shard.health().isRecovering(owner);
   }
@@ -84,8 +104,7 @@ public record FallbackRule(RequestShard shard, Consistency level, boolean isForL
   /** Whether enough nodes respond for a quorum, and only this rule makes a request wait. */
   public boolean isAwaitingOwners(Owners owners, Quorum quorum) {
     List<NodeName> all = owners.committed();
-    return level != Consistency.LINEARIZABLE
-        && !countsFallbacks(all, this::responds)
+    return (isStrict ? !needsFallbacks(all, quorum) : !countsFallbacks(all, this::responds))
         && !quorum.isMetBy(all, i -> responds(all.get(i)) && !mayHaveLostLocks(all.get(i)))
         && owners.count(this::responds) >= quorum.size();
   }

@@ -38,7 +38,7 @@ public final class ReachableQuorum {
     }
     Owners owners = key.owners();
     boolean countsFallbacks =
-        !key.keyspace().isLinearizable()
+        !key.keyspace().isStrict()
             && FallbackRule.forLock(shard, key).commitsAtFallbacks(owners, any -> true);
     int reachable =
         owners.count(

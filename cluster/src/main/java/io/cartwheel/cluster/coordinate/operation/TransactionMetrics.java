@@ -57,7 +57,7 @@ public final class TransactionMetrics {
               "commit records that this node delivered in place of their executor"),
           gauge(
               BLOCKED_KEYS,
-              "linearizable keys that stay locked here because the nodes that know the outcome of a transaction are missing"),
+              "keys that stay locked here because the nodes that know the outcome of a transaction are missing"),
           counter(
               "transaction.broken-locks",
               "locks that this node ended because nobody was at work on their transaction"));

@@ -95,9 +95,8 @@ public abstract class CollectionOperation<T extends PendingRequest> extends Oper
     }
     KeyReplicas key = keys.replicas().get(0);
     boolean mayUseCopy =
-        keys.replicas().size() == 1
-            && purpose != ReadCheck.Purpose.EXACT_READ
-            && purpose != ReadCheck.Purpose.READ_ALL_OWNERS;
+        keys.replicas().size() == 1 && purpose != ReadCheck.Purpose.READ_ALL_OWNERS;
+
     LocalElements.Copy copy = mayUseCopy ? PackCheck.copyOf(shard, key, !isReadOnly()) : null;
     if (copy == null) {
       checkOpenKeys(purpose);
@@ -151,16 +150,21 @@ public abstract class CollectionOperation<T extends PendingRequest> extends Oper
   }
 
   private void checkOpenKeys(ReadCheck.Purpose purpose) {
-    readCheck =
-        purpose == ReadCheck.Purpose.EXACT_READ
-            ? new ExactReadCheck(shard, keys.pin(), this::onChecked)
-            : new CollectionReadCheck(
-                shard,
-                keys.pin(),
-                purpose,
-                PendingRequest.lastDeadlineNanos(left),
-                null,
-                this::onChecked);
+    CollectionReadCheck check =
+        new CollectionReadCheck(
+            shard,
+            keys.pin(),
+            purpose,
+            PendingRequest.lastDeadlineNanos(left),
+            null,
+            this::onChecked);
+    // A probe of several keys is only a hint, and a transaction follows it.
+    boolean isHint = keys.replicas().size() > 1 && left.stream().allMatch(this::isProbe);
+    boolean isExact =
+        isReadOnly()
+            && !isHint
+            && keys.replicas().stream().anyMatch(key -> key.keyspace().isStrict());
+    readCheck = isExact ? check.exact() : check;
     nowMillis = 0;
     askedMillis = isReadOnly() ? shard.hybrid().expiry().nowMillis() : 0;
     readCheck.start();
@@ -244,9 +248,7 @@ public abstract class CollectionOperation<T extends PendingRequest> extends Oper
   }
 
   private long instantMillis() {
-    if (readCheck instanceof ExactReadCheck exact) {
-      return exact.instantMillis();
-    }
+
     long clockMillis = shard.hybrid().expiry().nowMillis();
     if (askedMillis == 0) {
       // A run after a cache miss must look for the same elements.

@@ -23,6 +23,10 @@ public final class CollectionReadCheck extends ReadCheck {
   private final PinnedKeys held;
   private final long deadlineNanos;
   private final @Nullable Lock locker;
+
+  /** Null unless the requests are queries on strict keys. */
+  private @Nullable ExactReadCheck exact;
+
   private boolean isLocked;
   private boolean isBlocked;
   private @Nullable AttemptResult unread;
@@ -51,6 +55,12 @@ public final class CollectionReadCheck extends ReadCheck {
     this.deadlineNanos = deadlineNanos;
   }
 
+  /** Before the start: the requests take no lock, and must not see a part of a transaction. */
+  CollectionReadCheck exact() {
+    exact = new ExactReadCheck(shard, held);
+    return this;
+  }
+
   /** A lock is set at a write quorum too, so that every read quorum meets it. */
   @Override
   @Nullable Quorum quorumFor(KeyReplicas key) {
@@ -65,7 +75,9 @@ public final class CollectionReadCheck extends ReadCheck {
   @Override
   void onRound() {
     hasPulled = false;
-    if (round() == EAGER_ROUNDS) {
+    if (exact != null) {
+      exact.onRound();
+    } else if (round() == EAGER_ROUNDS) {
       held.watchArrivals();
     }
     arrivals = held.arrivals();
@@ -94,6 +106,9 @@ public final class CollectionReadCheck extends ReadCheck {
     isLocked |= repair.isLocked();
     isBlocked |= repair.isBlocked();
     hasPulled |= repair.hasPulled();
+    if (exact != null) {
+      exact.onAnswers(repair.answers());
+    }
     if (round() == 1 && !read.isOne()) {
       toldTime = Math.max(toldTime, repair.latestTime());
     }
@@ -118,6 +133,9 @@ public final class CollectionReadCheck extends ReadCheck {
 
   @Override
   boolean isStable() {
+    if (exact != null) {
+      return exact.areWhole();
+    }
     return round() < EAGER_ROUNDS
         ? held.arrivals() == arrivals && !(hasPulled && keys.size() > 1)
         : held.takeOldestArrival() >= toldTime;
@@ -125,6 +143,10 @@ public final class CollectionReadCheck extends ReadCheck {
 
   @Override
   @Nullable AttemptResult retryRefusal() {
+    if (exact != null && round() >= EAGER_ROUNDS) {
+      // A request that is sent back from a lock gets a rank, and so a moment without writers.
+      return AttemptResult.LOCKED;
+    }
     return round() < EAGER_ROUNDS || shard.time().nanos() < deadlineNanos ? null : nobodyHeard();
   }
 

@@ -13,7 +13,9 @@ import io.cartwheel.cluster.ring.Quorum;
 import io.cartwheel.cluster.shard.KeyLocks;
 import io.cartwheel.cluster.shard.LocalElements;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,9 @@ public final class CollectionReadRepair extends QuorumRead {
 
   /** Those who have answered that they know more, and have not been pulled from to the end. */
   private final List<NodeName> ahead = new ArrayList<>(0);
+
+  /** The latest answer of each other replica that counts. */
+  private final Map<NodeName, ReadMessages.ElementsChecked> answers = new LinkedHashMap<>(2);
 
   private int pulls;
   private int ownersHeard;
@@ -64,7 +69,9 @@ public final class CollectionReadRepair extends QuorumRead {
             ? shard.choice().askingOrder(replicas.owners())
             : lockable(shard, replicas.owners()),
         plan,
-        new FallbackRule(shard, replicas.keyspace().consistency(), locker != null));
+        locker == null
+            ? FallbackRule.forRead(shard, replicas)
+            : FallbackRule.forLock(shard, replicas));
     this.locker = locker;
     this.key = key;
     this.done = done;
@@ -102,6 +109,10 @@ public final class CollectionReadRepair extends QuorumRead {
     return mayPull
         ? areOwnersEnough || ahead.stream().noneMatch(tracker::isOwner)
         : areOwnersEnough && ahead.isEmpty();
+  }
+
+  List<ReadMessages.ElementsChecked> answers() {
+    return List.copyOf(answers.values());
   }
 
   /** Whether any replica knew something else. */
@@ -170,7 +181,7 @@ public final class CollectionReadRepair extends QuorumRead {
     shard.reports().onTold(owners.partition(), from, checked.current());
     pulls++;
     latestTime = Math.max(latestTime, checked.head().latestTime());
-    compare(from, checked);
+    compare(from, checked, locker == null && shard.ring().keyspaces().isStrict(key.key()));
     return true;
   }
 
@@ -220,7 +231,11 @@ public final class CollectionReadRepair extends QuorumRead {
         && !(isInSync() && shard.time().isBusy(peer));
   }
 
-  private void compare(NodeName from, ReadMessages.ElementsChecked checked) {
+  /**
+   * @param awaitsLock whether the holder of this node's lock may be about to bring what the peer
+   *     has
+   */
+  private void compare(NodeName from, ReadMessages.ElementsChecked checked, boolean awaitsLock) {
     if (isEnded()) {
       return;
     }
@@ -228,10 +243,13 @@ public final class CollectionReadRepair extends QuorumRead {
     try {
       isKnown = key.knows(from, checked);
     } catch (CacheMiss missing) {
-      key.whenResident(() -> compare(from, checked));
+      key.whenResident(() -> compare(from, checked, awaitsLock));
       return;
     }
-    if (!isKnown && !mayPull) {
+    if (!isKnown && awaitsLock && shard.locks().get(key.key()) != null) {
+      Runnable again = () -> compare(from, checked, false);
+      shard.awaitUnlock(key.key(), again, again);
+    } else if (!isKnown && !mayPull) {
       finish(End.TOO_FEW);
     } else if (isKnown || isFarBehind(from)) {
       onCompared(from, checked, isKnown);
@@ -247,6 +265,7 @@ public final class CollectionReadRepair extends QuorumRead {
     }
     pulls--;
     if (isKnown) {
+      answers.put(from, checked);
       onKnown(from, checked.current());
     } else {
       onFailed(from);

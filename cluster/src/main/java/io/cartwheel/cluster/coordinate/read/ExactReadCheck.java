@@ -2,154 +2,112 @@ package io.cartwheel.cluster.coordinate.read;
 
 import io.cartwheel.cluster.collection.StoredKey;
 import io.cartwheel.cluster.collection.tree.CacheMiss;
-import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
-import io.cartwheel.cluster.message.ForwardMessages;
-import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.ReadMessages;
-import io.cartwheel.cluster.ring.Consistency;
-import io.cartwheel.cluster.ring.NodeName;
-import io.cartwheel.cluster.ring.Quorum;
+import io.cartwheel.cluster.message.ReadMessages.ElementsChecked;
 import io.cartwheel.cluster.shard.LocalElements;
-import io.cartwheel.cluster.version.ErasedValues;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The read-check of a query on one linearizable key. Repair brings a transaction's rows one by one,
- * so a copy, or a merge of two, can show a part of it. This node's copy is whole and up to date if
- * it was unlocked, equals that of another unlocked owner, and has not changed meanwhile: one of the
- * two has locked the key for each committed transaction. Otherwise the query must take the lock
- * itself.
+ * Tells whether this node's copies of strict keys show whole transactions. Repair brings a
+ * transaction's rows one by one, so a copy can show a part of it. But each committed transaction
+ * has locked this node or one of the owners that a read asks, and an unlocked one of those has all
+ * its rows. On the shard's loop only.
  */
-final class ExactReadCheck extends ReadCheck {
-  private static final AttemptResult UNCONFIRMED =
-      AttemptResult.of(ForwardMessages.Forwarded.Outcome.UNREAD, 1, Consistency.STRICT_QUORUM);
-
-  private final LocalElements.Held key;
-  private Row head = Row.EMPTY;
-  private long digest;
-  private long arrivals;
-  private long notedMillis;
-  private boolean isConfirmed;
-
-  ExactReadCheck(RequestShard shard, PinnedKeys held, Listener listener) {
-    super(shard, held.replicas(), Purpose.EXACT_READ, listener);
-    this.key = held.get(0);
-  }
-
-  @Override
-  void onRound() {
-    isConfirmed = false;
-  }
-
-  @Override
-  void ask(int k, Quorum quorum) {
-    if (keys.size() > 1 || shard.locks().get(key.key()) != null || key.isCrowded()) {
-      onAnswered(false);
-    } else if (tryNoteCopy()) {
-      new Comparison(planOf(quorum, quorum, shard.settings().attemptTimeoutNanos())).step();
-    } else {
-      key.whenResident(() -> ask(k, quorum));
+@NullMarked
+final class ExactReadCheck {
+  /** All that a key holds. */
+  private record Contents(Row head, long digest) {
+    boolean isSameAs(Row otherHead, long otherDigest) {
+      return digest == otherDigest
+          && head.sameDots(otherHead)
+          && head.elements().equals(otherHead.elements());
     }
   }
 
-  private boolean tryNoteCopy() {
-    try {
-      digest = key.index().digest();
-      head = ownHead();
-      arrivals = key.arrivals();
-      notedMillis = shard.hybrid().expiry().nowMillis();
+  private final RequestShard shard;
+  private final PinnedKeys held;
+
+  /** What each key held when it was last seen unlocked; null where that is not known. */
+  private final @Nullable Contents[] unlocked;
+
+  /** Whether all were seen so before this round's questions. */
+  private boolean precedesAnswers;
+
+  private List<ElementsChecked> answers = List.of();
+
+  ExactReadCheck(RequestShard shard, PinnedKeys held) {
+    this.shard = shard;
+    this.held = held;
+    this.unlocked = new Contents[held.replicas().size()];
+  }
+
+  /** The other owners are about to be asked. */
+  void onRound() {
+    precedesAnswers = true;
+    answers = List.of();
+    for (int k = 0; k < unlocked.length; k++) {
+      precedesAnswers &= noteIfUnlocked(k);
+    }
+    if (unlocked.length == 1 && isLocked(0)) {
+      // On a hot key, the next transaction has the lock again before the answers are here.
+      shard.awaitUnlock(held.get(0).key(), this::onUnlocked, () -> {});
+    }
+  }
+
+  private void onUnlocked() {
+    if (!held.isReleased() && !precedesAnswers) {
+      noteIfUnlocked(0);
+    }
+  }
+
+  void onAnswers(List<ElementsChecked> told) {
+    answers = told;
+  }
+
+  /** For copies that lack nothing of what a quorum has answered in this round. */
+  boolean areWhole() {
+    boolean areUnchanged = true;
+    for (int k = 0; k < unlocked.length; k++) {
+      Contents before = unlocked[k];
+      Contents now = contentsOf(k);
+      areUnchanged &= before != null && now != null && before.isSameAs(now.head, now.digest);
+    }
+    if (areUnchanged && precedesAnswers) {
       return true;
-    } catch (CacheMiss miss) {
+    }
+    // Equal copies need no order in time, but those of several keys could be of different moments.
+    precedesAnswers = false;
+    if (unlocked.length > 1 || !(areUnchanged || noteIfUnlocked(0))) {
       return false;
     }
+    Contents own = Objects.requireNonNull(unlocked[0]);
+    return answers.stream().allMatch(told -> own.isSameAs(told.head(), told.state().digest()));
   }
 
-  /** When this node's copy was valid, once that is confirmed. */
-  long instantMillis() {
-    return notedMillis;
+  private boolean isLocked(int k) {
+    return shard.locks().get(held.get(k).key()) != null;
   }
 
-  private Row ownHead() {
-    StoredRow stored = key.find(key.key(), StoredKey.Use.READ);
-    if (stored == null) {
-      throw new CacheMiss();
+  private boolean noteIfUnlocked(int k) {
+    Contents now = isLocked(k) ? null : contentsOf(k);
+    if (now != null) {
+      unlocked[k] = now;
     }
-    return stored.row();
+    return now != null;
   }
 
-  private boolean isSameHead(Row other) {
-    return head.sameDots(other) && head.elements().equals(other.elements());
-  }
-
-  @Override
-  @Nullable AttemptResult refusal() {
+  private @Nullable Contents contentsOf(int k) {
+    LocalElements.Held key = held.get(k);
     try {
-      return isConfirmed
-              && !ErasedValues.areIn(head, shard.hybrid().expiry())
-              && key.arrivals() == arrivals
-              && isSameHead(ownHead())
-          ? null
-          : UNCONFIRMED;
+      StoredRow head = key.find(key.key(), StoredKey.Use.READ);
+      return head == null ? null : new Contents(head.row(), key.index().digest());
     } catch (CacheMiss miss) {
-      return UNCONFIRMED;
-    }
-  }
-
-  @Override
-  boolean isStable() {
-    return true;
-  }
-
-  @Override
-  AttemptResult retryRefusal() {
-    return UNCONFIRMED;
-  }
-
-  private final class Comparison extends QuorumRead {
-    Comparison(Plan plan) {
-      super(
-          ExactReadCheck.this.shard,
-          keys.get(0).owners(),
-          keys.get(0).owners().selfFirst().subList(0, keys.get(0).owners().copies()),
-          plan);
-    }
-
-    @Override
-    protected boolean ask(NodeName node) {
-      if (node.equals(shard.self())) {
-        tracker.onAnswered(node, true);
-        return true;
-      }
-      return call(
-              node,
-              this,
-              id ->
-                  new ReadMessages.CheckElements(id, owners.partition(), owners.epoch(), key.key()))
-          != 0;
-    }
-
-    @Override
-    protected boolean takeAnswer(NodeName from, Message.Reply reply) {
-      if (!(reply instanceof ReadMessages.ElementsChecked checked)) {
-        return false;
-      }
-      shard.reports().onTold(owners.partition(), from, checked.current());
-      if (checked.state().digest() == digest && isSameHead(checked.head())) {
-        tracker.onAnswered(from, true);
-        step();
-      } else {
-        finish(End.TOO_FEW);
-      }
-      return true;
-    }
-
-    @Override
-    protected void onEnded(End end) {
-      isConfirmed = end == End.ENOUGH;
-      onAnswered(hasHeardAllOwners());
+      return null;
     }
   }
 }

@@ -180,7 +180,7 @@ public final class GetOperation {
         finish(new Result<>(null, new Failure.NoQuorum(answered, needed, waitedMillis, false)));
       }
       case ENOUGH -> {
-        if (keyspace.isLinearizable() && !shard.isRecent(readTime)) {
+        if (keyspace.isStrict() && !shard.isRecent(readTime)) {
           // After a long pause, one answer may show a value whose tombstone the other has purged.
           gather();
           return;
@@ -202,9 +202,35 @@ public final class GetOperation {
         if (!gather.answers().hasOwner()) {
           shard.events().onReadWithoutOwners(entry);
         }
-        answer(sliced);
-        repair(gather, stale, nowMillis);
+        Runnable answer =
+            () -> {
+              answer(sliced);
+              repair(gather, stale, nowMillis);
+            };
+        NodeName sole =
+            keyspace.isStrictButUnsynced() ? gather.answers().holderWithoutQuorum() : null;
+        if (sole == null) {
+          answer.run();
+        } else {
+          new CommitConfirmation(
+                  shard,
+                  gather.owners,
+                  entry,
+                  merged,
+                  isCommitted -> (isCommitted ? answer : (Runnable) this::gatherAgain).run())
+              .start(sole);
+        }
       }
+    }
+  }
+
+  private void gatherAgain() {
+    if (deadline.restartAfterLock()) {
+      gather();
+    } else {
+      finish(
+          new Result<>(
+              null, shard.failureOf(AttemptResult.BUSY, deadline.begunMachineNanos(), false)));
     }
   }
 

@@ -15,6 +15,7 @@ public final class PinnedKeys {
   private List<LocalElements.ArrivalWatch> watches = List.of();
   private boolean hasFetched;
   private int fetching;
+  private boolean isReleased;
 
   public PinnedKeys(LocalElements elements, List<KeyReplicas> replicas) {
     this.replicas = replicas;
@@ -77,7 +78,12 @@ public final class PinnedKeys {
     return time;
   }
 
+  boolean isReleased() {
+    return isReleased;
+  }
+
   public void release() {
+    isReleased = true;
     watches.forEach(LocalElements.ArrivalWatch::close);
     for (LocalElements.Held key : keys) {
       if (hasFetched) {

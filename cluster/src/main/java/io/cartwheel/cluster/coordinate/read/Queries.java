@@ -17,7 +17,6 @@ import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.request.Trait;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.request.WorkingSet;
-import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.version.RequestId;
@@ -36,8 +35,7 @@ public final class Queries {
     COORDINATOR(Purpose.READ),
     /** This node is another owner, and saves the query a hop if the replicas agree with it. */
     LOCAL(Purpose.LOCAL_READ),
-    /** This node is any owner of a linearizable key. */
-    EXACT(Purpose.EXACT_READ),
+
     /** It reads snapshots that this node keeps, or only guesses. */
     SNAPSHOT(null);
 
@@ -85,10 +83,14 @@ public final class Queries {
             this::begin);
   }
 
-  /** The queries of a group share a read-check, so their keys must have the same quorums. */
+  /**
+   * The queries of a group share a read-check, so their keys must have the same quorums. An {@link
+   * ExactReadCheck} of several keys would wait until none is written.
+   */
   private boolean widens(Pending next, Pending first) {
     return next.route == Route.COORDINATOR
         && first.route == Route.COORDINATOR
+        && !shard.ring().keyspaces().isStrict(first.entries().getFirst())
         && shard.ring().keyspaces().areAlike(first.entries(), next.entries());
   }
 
@@ -109,7 +111,7 @@ public final class Queries {
         query.keys(),
         peer,
         query.request(),
-        query.readsSnapshots() ? Route.SNAPSHOT : routeOf(query.keys(), update, Route.COORDINATOR));
+        query.readsSnapshots() ? Route.SNAPSHOT : Route.COORDINATOR);
   }
 
   /**
@@ -123,15 +125,6 @@ public final class Queries {
       probes.add(probe.request(), probe.id(), nowNanos);
     }
     return isKnown;
-  }
-
-  Route routeOf(List<? extends EntryId> keys, Update<?> update, Route usual) {
-    return isLinearizable(keys, update) ? Route.EXACT : usual;
-  }
-
-  boolean isLinearizable(List<? extends EntryId> keys, Update<?> update) {
-    return shard.ring().keyspaces().consistencyOf(keys) == Consistency.LINEARIZABLE
-        && !update.traits().has(Trait.PROBE);
   }
 
   private @Nullable Update<?> decodeOrNull(ForwardMessages.Query query) {

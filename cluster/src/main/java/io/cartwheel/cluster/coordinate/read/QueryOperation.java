@@ -2,6 +2,7 @@ package io.cartwheel.cluster.coordinate.read;
 
 import com.codahale.metrics.Histogram;
 import io.cartwheel.cluster.coordinate.operation.AttemptResult;
+import io.cartwheel.cluster.coordinate.operation.FallbackRule;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.operation.UpdateCall;
@@ -44,22 +45,22 @@ public final class QueryOperation<R> extends UpdateCall<R> {
 
   @Override
   public void start() {
-    if (request.keys().size() > 1 && isLinearizable()) {
-      shard.transactions().query(request, handOver());
+    route = lookUp();
+    AttemptResult minority =
+        asksNoReplica()
+            ? null
+            : FallbackRule.forRead(shard, route).refusalOfMinority(route.owners(), quorum());
+    if (minority != null) {
+      giveUp(minority);
       return;
     }
-    route = lookUp();
     isOnOwnCopy =
         request.place() == QueryRequest.ANY_OWNER
             && request.keys().size() == 1
             && route.owners().ownPlace() > 0
             && shard.freshness().isCurrent(route.partition());
     if (isOnOwnCopy) {
-      queries.submit(
-          request.keys(),
-          localRequester(),
-          id,
-          queries.routeOf(request.keys(), update, Route.LOCAL));
+      queries.submit(request.keys(), localRequester(), id, Route.LOCAL);
     } else {
       super.start();
     }
@@ -83,10 +84,6 @@ public final class QueryOperation<R> extends UpdateCall<R> {
   @Override
   protected Histogram latency() {
     return shard.metrics().getMicros;
-  }
-
-  private boolean isLinearizable() {
-    return !asksNoReplica() && queries.isLinearizable(request.keys(), update);
   }
 
   private boolean readsSnapshots() {
@@ -120,7 +117,24 @@ public final class QueryOperation<R> extends UpdateCall<R> {
   @Override
   protected boolean hasTimedOut() {
     boolean isLost = readsSnapshots() && !shard.health().isReachable(target);
+    if (deadline.leftNanos() <= 0 && deadline.isExtensible() && isServedByAStrictQuorum()) {
+      deadline.allow(shard.settings().requestTimeoutNanos());
+    }
     return isLost ? deadline.leftNanos() <= 0 : super.hasTimedOut();
+  }
+
+  /** Writers can make an exact read-check take many rounds, also while a third owner is away. */
+  private boolean isServedByAStrictQuorum() {
+    FallbackRule rule = FallbackRule.forRead(shard, route);
+    List<NodeName> owners = route.owners().committed();
+    return rule.isStrict()
+        && !asksNoReplica()
+        && quorum()
+            .isMetBy(
+                owners,
+                i ->
+                    rule.responds(owners.get(i))
+                        && !route.isAbstaining(shard.ring(), owners.get(i)));
   }
 
   @Override
@@ -134,9 +148,7 @@ public final class QueryOperation<R> extends UpdateCall<R> {
           request.keys(),
           localRequester(),
           id,
-          asksNoReplica()
-              ? Route.SNAPSHOT
-              : queries.routeOf(request.keys(), update, Route.COORDINATOR));
+          asksNoReplica() ? Route.SNAPSHOT : Route.COORDINATOR);
     } else {
       forward(this::message, attemptNanos());
     }
@@ -159,8 +171,7 @@ public final class QueryOperation<R> extends UpdateCall<R> {
       fail(new Failure.TooLarge());
     } else if (how.outcome() == Outcome.DEFECT) {
       fail(new Failure.Defect());
-    } else if (how.outcome() == Outcome.UNREAD && isLinearizable()) {
-      shard.transactions().query(request, handOver());
+
     } else if (isOnOwnCopy && how.outcome() != Outcome.LOCKED) {
       // A replica differs, so writes are probably under way.
       attemptAfter(null);

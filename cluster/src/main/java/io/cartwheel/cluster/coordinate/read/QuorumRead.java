@@ -86,7 +86,7 @@ public abstract class QuorumRead extends Operation implements Calls.TimedAnswer 
     this.plan = plan;
     this.tracker =
         new ReadTracker(
-            candidates,
+            rule != null && rule.isStrict() ? candidates.subList(0, owners.copies()) : candidates,
             owners.copies(),
             plan.quorum,
             node -> shard.reports().isCurrent(owners.partition(), node),
@@ -135,6 +135,10 @@ public abstract class QuorumRead extends Operation implements Calls.TimedAnswer 
       fetchMissing();
     } else if (hasMetBlockedLock && !mayOwnersSuffice()) {
       finishBlocked();
+    } else if (plan.awaitsReturns
+        && rule != null
+        && rule.refusalOfMinority(owners, plan.quorum) != null) {
+      finish(End.TOO_FEW);
     } else if (plan.awaitsReturns
         || isFetching()
         || tracker.mayYetAnswer(reachable())

@@ -25,9 +25,7 @@ public abstract class ReadCheck {
     /** As {@link #READ}, at an owner that has just returned and must hear from its stand-in. */
     READ_ALL_OWNERS,
     /** A query at an owner other than the first, which gives up if any replica differs. */
-    LOCAL_READ,
-    /** A query on a linearizable key, see {@link ExactReadCheck}. */
-    EXACT_READ
+    LOCAL_READ
   }
 
   /** Is told how it ended. */

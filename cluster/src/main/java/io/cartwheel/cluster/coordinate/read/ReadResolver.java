@@ -9,7 +9,9 @@ import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.VersionVector;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,6 +99,19 @@ final class ReadResolver {
   /** What all answers say together; values may be omitted. */
   Row merged() {
     return merged;
+  }
+
+  /** An owner that has answered with the merged row, if fewer than a quorum have; else null. */
+  @Nullable NodeName holderWithoutQuorum() {
+    IntPredicate holds = i -> rows[i] != null && rows[i].sameDots(merged);
+    if (tracker.quorum().isMetBy(tracker.candidates(), holds)) {
+      return null;
+    }
+    return IntStream.range(0, rows.length)
+        .filter(holds)
+        .mapToObj(tracker.candidates()::get)
+        .findFirst()
+        .orElse(null);
   }
 
   /** Whether all answers together say more than that of this node, if it has given one. */

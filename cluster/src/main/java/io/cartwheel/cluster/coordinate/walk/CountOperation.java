@@ -86,7 +86,9 @@ public final class CountOperation extends Operation implements Calls.TimedAnswer
 
   private @Nullable NodeName ownerToAsk(int partition) {
     Owners owners = shard.ring().owners(partition);
-    return awaitsFirstOwner(owners) ? null : shard.choice().keyCounter(owners, isExcluded, silent);
+    return awaitsFirstOwner(owners) || !shard.reachesStrictQuorums(partition)
+        ? null
+        : shard.choice().keyCounter(owners, isExcluded, silent);
   }
 
   /**

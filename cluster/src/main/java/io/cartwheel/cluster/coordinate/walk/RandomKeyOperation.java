@@ -118,10 +118,11 @@ public final class RandomKeyOperation extends Operation implements Calls.Answer 
     return id != 0;
   }
 
-  /** The partitions that are occupied, or of which no owner has answered. */
+  /** The partitions that are occupied, or of which too few owners have answered. */
   private PartitionSet inDoubt() {
     for (int partition : partitions) {
-      if (Collections.disjoint(answered, shard.ring().owners(partition).committed())) {
+      if (Collections.disjoint(answered, shard.ring().owners(partition).committed())
+          || !shard.areStrictQuorums(partition, answered::contains)) {
         occupied.add(partition);
       }
     }

@@ -158,7 +158,10 @@ final class RangeSync {
                             .elements()
                             .floor()
                             .covers(own.row().elements().floor())) {
-                      tasks.push(() -> give(own.row(), readTime));
+                      tasks.push(() ->
+                          open.ports
+                              .rows()
+                              .whenCopyable(owners.partition(), () -> give(own.row(), readTime)));
                     }
                     then.accept(checked);
                   });

@@ -66,7 +66,7 @@ public final class ContextLimit implements VectorPruner {
   private VectorLimit.Cut cut(Keyspace keyspace, Row before, Row after, long now) {
     // Age does not show that an overwritten value is gone: an absent member, a former owner or a
     // site that is cut off may hold it for any time.
-    if (keyspace.isLinearizable()) {
+    if (keyspace.isStrict()) {
       return isConverged.getAsBoolean()
           ? limit.cutSerial(after, Math.min(now, stableTime.getAsLong()))
           : new VectorLimit.Cut(after, 0, 0);

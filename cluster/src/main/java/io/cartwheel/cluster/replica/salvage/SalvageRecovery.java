@@ -133,7 +133,8 @@ public final class SalvageRecovery {
     store.markUnfilled(batch);
     touched.stream()
         .distinct()
-        .forEach(partition -> batch.delete(NodeStore.RECORDS, Promise.nameOfVote(partition)));
+        .flatMap(Promise::namesOfVotes)
+        .forEach(name -> batch.delete(NodeStore.RECORDS, name));
   }
 
   private List<RowRange> rangesToIndex() {

@@ -75,12 +75,8 @@ final class AttemptUpdates {
 
   /** Whether only a transaction can take from these keys, whose level may have risen meanwhile. */
   boolean needsTransaction(List<Key> tried) {
-    return needsTransaction(level)
-        || needsTransaction(call.services().coordinator().consistencyOf(tried));
-  }
-
-  private boolean needsTransaction(Consistency ofKeys) {
-    return command.isQuery() ? ofKeys == Consistency.LINEARIZABLE : ofKeys.isTransactional();
+    return (!command.isQuery() || tried.size() > 1)
+        && level.and(call.services().coordinator().consistencyOf(tried)).isTransactional();
   }
 
   /** The whole command, which takes no place. */

@@ -2,15 +2,17 @@ package io.cartwheel.resp.command.ring;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.cartwheel.cluster.node.KeyspaceAdmin;
 import io.cartwheel.cluster.node.RingAdmin;
 import io.cartwheel.cluster.node.RingView;
-import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Intake;
+import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.MemberState.Status;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Ownership;
+import io.cartwheel.cluster.ring.QuorumPolicy;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.Plan;
@@ -22,6 +24,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * RING JOIN, LEAVE, RETIRE, REMOVE, REPLACE, WEIGHT, COMMIT, CLEAR and TRANSFERS: who is in the
@@ -161,7 +164,7 @@ public final class PlanCommands {
     if (refusal != null) {
       throw new ReplyException(Reply.err(refusal));
     }
-    if (!isForced && admin.keyspaces().status().change().involvesLinearizable()) {
+    if (!isForced && admin.keyspaces().status().change().involvesStrict()) {
       requireMajorities(call);
     }
     return new Plan.Task(done -> admin.commit(() -> done.accept(Reply.OK)));
@@ -170,25 +173,38 @@ public final class PlanCommands {
   /** Otherwise each side of a network partition could remove the other, and go on. */
   private static void requireMajorities(Call call) throws ReplyException {
     Ownership ownership = call.services().ownership();
+    KeyspaceAdmin keyspaces = admin(call).keyspaces();
+    List<Keyspace> guarded =
+        Stream.of(keyspaces.inEffect(), keyspaces.status().keyspaces())
+            .flatMap(some -> some.all().stream())
+            .filter(keyspace -> keyspace.consistency().isTransactional())
+            .toList();
     for (MemberState state : admin(call).seats()) {
       for (int p = 0;
           state.isMember() && state.planned() == Status.GONE && p < ownership.partitions();
           p++) {
-        Owners owners = ownership.of(p, Consistency.STRICT_COPIES);
-        long left =
-            owners.committed().stream()
-                .filter(owner -> !owner.equals(state.name()) && isReachable(call, owner))
-                .count();
-        if (owners.include(state.name()) && left < Consistency.STRICT_QUORUM) {
-          throw new ReplyException(
-              Reply.err(
-                  "removing "
-                      + state.name()
-                      + " could lose linearizable writes, because no majority of "
-                      + Members.names(owners.committed())
-                      + " can be reached; if those nodes are lost for good, send RING COMMIT FORCE"));
+        for (Keyspace keyspace : guarded) {
+          requireMajority(call, state.name(), keyspace, ownership.of(p, keyspace.n()));
         }
       }
+    }
+  }
+
+  /** The owners that remain must meet every quorum, so that the others cannot have served alone. */
+  private static void requireMajority(Call call, NodeName removed, Keyspace keyspace, Owners owners)
+      throws ReplyException {
+    QuorumPolicy quorums = keyspace.quorums(owners.copies());
+    long left =
+        owners.committed().stream()
+            .filter(owner -> !owner.equals(removed) && isReachable(call, owner))
+            .count();
+    if (owners.include(removed)
+        && left + Math.min(quorums.r(), quorums.leastW()) <= owners.copies()) {
+      throw new ReplyException(
+          Reply.err(
+              "removing %s could lose %s writes, because no majority of %s can be reached; if those nodes are lost for good, send RING COMMIT FORCE"
+                  .formatted(
+                      removed, keyspace.consistency().word(), Members.names(owners.committed()))));
     }
   }
 

@@ -147,7 +147,7 @@ public final class RingCommands {
                     change("unblock", 2)
                         .complexity("O(N), N the number of locks")
                         .build(
-                            "Frees this node's linearizable keys that wait for lost nodes.",
+                            "Frees the keys that wait for lost nodes.",
                             call ->
                                 new Plan.Task(done ->
                                     call.services()
@@ -215,7 +215,7 @@ public final class RingCommands {
                                 "Show for each node what it owns and is to own, and how many copies"
                                     + " of partitions that moves.",
                                 "COMMIT [FORCE]",
-                                "Carry out the planned changes; TRANSFERS shows the progress. FORCE accepts the loss of two owners of linearizable keys.",
+                                "Carry out the planned changes; TRANSFERS shows the progress. FORCE accepts the loss of two owners of transactional keys.",
                                 "CLEAR",
                                 "Cancel the planned changes.",
                                 "RETIRE",
@@ -264,7 +264,7 @@ public final class RingCommands {
                                 "IMPORT STATUS|STOP [DRAIN]|VERIFY",
                                 "Show that import; end it, with DRAIN once it has caught up; or compare all keys with its source.",
                                 "UNBLOCK",
-                                "Free this node's linearizable keys that wait for removed or emptied nodes, whose last transactions may be lost.",
+                                "Free the keys that wait for removed or emptied nodes, whose last transactions may be lost.",
                                 "SCRUB",
                                 "Read and check all that this node stores, in the background;"
                                     + " scrub_percent in INFO ring shows how far that is.",

@@ -2,7 +2,6 @@ package io.cartwheel.resp.command.script;
 
 import io.cartwheel.cluster.request.SingleStep;
 import io.cartwheel.cluster.request.TransactionRequest;
-import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.OrderedMessages;
@@ -54,8 +53,7 @@ final class Evaluation {
     return keys.size() > 1
         && keys.size() <= TransactionRequest.MAX_SHARED_KEYS
         && !update.traits().isLikelyReadOnly()
-        && keys.stream()
-            .allMatch(key -> call.keyspaceOf(key).consistency() == Consistency.TRANSACTIONAL)
+        && keys.stream().allMatch(key -> call.keyspaceOf(key).consistency().isTransactional())
         && fitsShortPath(keys.subList(0, 1))
         && resources.mayTryShortTransaction(update.call().source());
   }

@@ -51,6 +51,11 @@ public final class CommitRecord {
       return keyspaces.consistencyOf(slices.stream().flatMap(Slice::entries).toList());
     }
 
+    boolean hasStrictKey(Keyspaces keyspaces) {
+      return !keyspaces.strict().isEmpty()
+          && slices.stream().flatMap(Slice::entries).anyMatch(keyspaces::isStrict);
+    }
+
     /**
      * The write quorum among the partition's present owners. A lower N takes owners away, and W of
      * the rest could be all of them: then one failed node would leave the transaction in doubt.

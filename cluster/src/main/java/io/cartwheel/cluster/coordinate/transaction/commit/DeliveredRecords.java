@@ -41,12 +41,18 @@ public final class DeliveredRecords {
    *
    * @param holders the witnesses, and the other nodes that have a copy of the record
    * @param move null unless the record must outlast the unsynced rows of its destinations
+   * @param merges whose witnesses may have kept their locks
    */
   public void add(
-      RequestId attempt, CommitRecord record, List<NodeName> holders, @Nullable DataMove move) {
+      RequestId attempt,
+      CommitRecord record,
+      List<NodeName> holders,
+      @Nullable DataMove move,
+      WitnessMerges merges) {
     List<Owners> unsynced = move == null ? List.of() : move.remoteDestinations();
     if (unsynced.isEmpty()) {
-      forget(attempt, holders, record.isTiny());
+      merges.onForgetting();
+      forget(attempt, holders, record.isTiny() && !merges.keepsLocks());
       return;
     }
     if (sync == null || !sync.isCollecting()) {

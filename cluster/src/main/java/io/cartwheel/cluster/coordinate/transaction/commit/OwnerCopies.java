@@ -34,7 +34,8 @@ public final class OwnerCopies extends Operation {
 
   public OwnerCopies(RequestShard shard, Attempt attempt, CommitRecord record, Runnable done) {
     super(shard);
-    this.attempt = attempt;
+    // The owners are none of its witnesses, whose directories a strict attempt names.
+    this.attempt = attempt.lenient();
     this.record = record;
     this.done = done;
   }

@@ -142,6 +142,7 @@ public final class RecordDelivery extends Operation {
 
   public void start() {
     advance();
+    merges.onDelivering();
   }
 
   private void advance() {

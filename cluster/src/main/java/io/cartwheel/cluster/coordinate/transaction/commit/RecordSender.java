@@ -13,13 +13,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Sends a commit record to the attempt's witnesses, chunk by chunk, until one of them has stored
- * all of it. A record without rows only needs a witness's word that the attempt is not fenced,
- * which shows that none of its locks was broken while it read.
+ * Sends a commit record to the attempt's witnesses, chunk by chunk, until its {@link CommitRule} is
+ * met. A record without rows only needs a witness's word that the attempt is not fenced, which
+ * shows that none of its locks was broken while it read.
  */
 public final class RecordSender extends Operation {
   /** It gives up after so many request timeouts without progress, or later in a busy cluster. */
   private static final int PATIENCE = 2;
+
+  /**
+   * After this part of a replica timeout, a sync at one witness takes the place of a second copy.
+   */
+  private static final int SYNC_WAITS_PER_TIMEOUT = 20;
 
   /** What the executor knows in the end. */
   public enum Decision {
@@ -44,6 +49,9 @@ public final class RecordSender extends Operation {
     private long dueNanos;
     private boolean hasRefused;
 
+    /** Whether the witness has confirmed the last chunk, but not as synced. */
+    private boolean isWritten;
+
     /** The witness had no room, and owes no answer until the chunk is sent again. */
     private boolean isBackingOff;
 
@@ -56,7 +64,8 @@ public final class RecordSender extends Operation {
     }
 
     void send() {
-      int sent = index;
+      int sent = isWritten ? index - 1 : index;
+      boolean toDisk = rule == CommitRule.SYNCED_COPY || isWritten;
       byte[] chunk = record.chunk(sent);
       chunkBytes = chunk.length;
       if (!mayBeComplete && record.hasRows() && sent == record.chunkCount() - 1) {
@@ -66,7 +75,7 @@ public final class RecordSender extends Operation {
       long id =
           call(
               witness,
-              (from, reply) -> onReply(sent, reply),
+              (from, reply) -> onReply(sent, toDisk, reply),
               call ->
                   new StoreRecord(
                       call,
@@ -90,8 +99,14 @@ public final class RecordSender extends Operation {
       setTimer(now, dueNanos - now);
     }
 
-    private void onReply(int sent, Message.Reply reply) {
+    private void onReply(int sent, boolean isSynced, Message.Reply reply) {
       closeCall(reply.id());
+      if (isWritten) {
+        if (isSynced && reply instanceof Verdict stored && stored.yes()) {
+          finish(Decision.COMMITTED);
+        }
+        return;
+      }
       if (sent == index) {
         isBackingOff = reply instanceof Message.Overloaded && mayAwaitMemory();
         // The pauses must not grow, or the record would lose its place in the RecordQueue.
@@ -106,7 +121,7 @@ public final class RecordSender extends Operation {
           finish(mayBeComplete ? Decision.IN_DOUBT : Decision.NOT_COMMITTED);
         }
       } else if (++index >= record.chunkCount()) {
-        finish(Decision.COMMITTED);
+        onWritten();
       } else {
         timesSent = 0;
         progressNanos = shard.time().machineNanos();
@@ -114,12 +129,25 @@ public final class RecordSender extends Operation {
         send();
       }
     }
+
+    private void onWritten() {
+      if (rule != CommitRule.TWO_COPIES || copies.stream().anyMatch(copy -> copy.isWritten)) {
+        finish(Decision.COMMITTED);
+        return;
+      }
+      isWritten = true;
+      timesSent = 0;
+      deadline.restart();
+      long waitNanos = shard.settings().replicaTimeoutNanos() / SYNC_WAITS_PER_TIMEOUT;
+      dueNanos = shard.time().nanos() + waitNanos;
+      setTimer(waitNanos);
+    }
   }
 
   private final Attempt attempt;
   private final CommitRecord record;
   private final WitnessMerges merges;
-  private final boolean toDisk;
+  private final CommitRule rule;
   private final Listener listener;
   private final List<Copy> copies = new ArrayList<>(2);
   private final Deadline deadline;
@@ -127,21 +155,18 @@ public final class RecordSender extends Operation {
   private boolean mayBeComplete;
   private int chunkBytes;
 
-  /**
-   * @param toDisk whether the record must be on a witness's disk
-   */
   public RecordSender(
       RequestShard shard,
       Attempt attempt,
       CommitRecord record,
       WitnessMerges merges,
-      boolean toDisk,
+      CommitRule rule,
       Listener listener) {
     super(shard);
     this.attempt = attempt;
     this.record = record;
     this.merges = merges;
-    this.toDisk = toDisk;
+    this.rule = rule;
     this.listener = listener;
     this.deadline = shard.time().deadlineIn(PATIENCE * shard.settings().requestTimeoutNanos());
     this.progressNanos = shard.time().machineNanos();

@@ -10,7 +10,7 @@ import io.cartwheel.cluster.message.MergeMessages;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.TransactionMessages.Apply;
 import io.cartwheel.cluster.message.TransactionMessages.Verdict;
-import io.cartwheel.cluster.ring.Consistency;
+import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Quorum;
 import io.cartwheel.cluster.version.RequestId;
@@ -70,6 +70,10 @@ final class ShareDelivery extends QuorumWrite {
   private final List<NodeName> givenUp = new ArrayList<>(0);
 
   private @Nullable FallbackRule rule;
+
+  /** Those by which the rule was made. A delivery can outlast a step of their change. */
+  private @Nullable Keyspaces ruledKeyspaces;
+
   private boolean hasQuorum;
 
   ShareDelivery(RequestShard shard, Host delivery, CommitRecord.Share share) {
@@ -172,8 +176,12 @@ final class ShareDelivery extends QuorumWrite {
   }
 
   private FallbackRule rule() {
-    if (rule == null) {
-      rule = new FallbackRule(shard, share.consistency(shard.ring().keyspaces()), true);
+    Keyspaces keyspaces = shard.ring().keyspaces();
+    if (rule == null || keyspaces != ruledKeyspaces) {
+      ruledKeyspaces = keyspaces;
+      rule =
+          new FallbackRule(
+              shard, share.consistency(keyspaces), share.hasStrictKey(keyspaces), true);
     }
     return rule;
   }
@@ -320,8 +328,7 @@ final class ShareDelivery extends QuorumWrite {
         begin(new Leg(owner, target, index + 1));
       } else {
         legs.remove(owner);
-        if (target.equals(owner)
-            || (!owners.include(target) && rule().level() != Consistency.LINEARIZABLE)) {
+        if (target.equals(owner) || (!owners.include(target) && !rule().isStrict())) {
           onStored(target);
         }
       }

@@ -9,9 +9,12 @@ import io.cartwheel.cluster.message.Attempt;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.TransactionMessages.Inquire;
 import io.cartwheel.cluster.message.TransactionMessages.Verdict;
+import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.TransactionStorage;
 import io.cartwheel.cluster.version.RequestId;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -91,6 +94,7 @@ final class WitnessedRecord extends Operation implements RecordDelivery.Listener
   private @Nullable Deadline syncWait;
 
   private boolean isOnDisk;
+  private final List<Runnable> onDeleted = new ArrayList<>(0);
 
   /** Null unless one is under way. */
   private @Nullable RecordDelivery delivery;
@@ -158,13 +162,17 @@ final class WitnessedRecord extends Operation implements RecordDelivery.Listener
     takeOver();
   }
 
-  @Override
-  protected void onTimer() {
-    setTimer(shard.settings().requestTimeoutNanos());
+  void markOverdue() {
     if (!isOverdue) {
       isOverdue = true;
       ports.overdue.incrementAndGet();
     }
+  }
+
+  @Override
+  protected void onTimer() {
+    setTimer(shard.settings().requestTimeoutNanos());
+    markOverdue();
     Attempt attempt = record.attempt();
     if (isTakenOver || isExecutorMissing()) {
       takeOver();
@@ -220,7 +228,9 @@ final class WitnessedRecord extends Operation implements RecordDelivery.Listener
   private void deliver(CommitRecord decoded) {
     ports.undelivered.add(record.attempt().id(), decoded);
     boolean isSynced = decoded.sharesWithRows() > 1;
-    if (!isSynced || !awaitsDisk()) {
+    Keyspaces keyspaces = shard.ring().keyspaces();
+    boolean isStrict = decoded.shares().stream().anyMatch(share -> share.hasStrictKey(keyspaces));
+    if (!(isSynced || isStrict) || !awaitsDisk(isStrict)) {
       phase = phase.to(hasTried() ? Phase.REDELIVERING : Phase.DELIVERING);
       CommitRecord sent = isSynced ? decoded.synced(shard.thresholds()) : decoded;
       delivery = new RecordDelivery(shard, record.attempt().id(), sent, this);
@@ -228,8 +238,11 @@ final class WitnessedRecord extends Operation implements RecordDelivery.Listener
     }
   }
 
-  /** Keys are locked meanwhile, so a slow disk gets only one replica timeout. */
-  private boolean awaitsDisk() {
+  /**
+   * Keys are locked meanwhile, so a slow disk gets only one replica timeout. But for strict keys
+   * this may be the only copy, which has committed only once it is synced.
+   */
+  private boolean awaitsDisk(boolean isStrict) {
     if (syncWait == null) {
       syncWait = shard.time().deadlineIn(shard.settings().replicaTimeoutNanos());
       shard.rows().whenOnDisk(() -> shard.loop().execute(this::onDisk));
@@ -238,7 +251,7 @@ final class WitnessedRecord extends Operation implements RecordDelivery.Listener
     if (isWaiting) {
       setTimer(syncWait.leftNanos());
     }
-    return isWaiting;
+    return isWaiting || (isStrict && !isOnDisk);
   }
 
   private void onDisk() {
@@ -269,6 +282,10 @@ final class WitnessedRecord extends Operation implements RecordDelivery.Listener
     delivery = null;
   }
 
+  void whenDeleted(Runnable task) {
+    onDeleted.add(task);
+  }
+
   /** The executor may report its own delivery while this witness's is under way. */
   void delete() {
     if (phase == Phase.DELETED) {
@@ -284,6 +301,7 @@ final class WitnessedRecord extends Operation implements RecordDelivery.Listener
       ports.storage.stageChunk(chunk.name(), null);
     }
     memory.releaseAll();
+    onDeleted.forEach(Runnable::run);
     if (isOverdue) {
       ports.overdue.decrementAndGet();
     }

@@ -65,7 +65,9 @@ final class ClaimRequest extends LockRequest {
 
   @Override
   void onLocked() {
-    ports.reads.readDigest(claim.key(), this::onDigest, () -> fail(Status.REFUSED));
+    ports.holders.whenStored(
+        asked,
+        () -> ports.reads.readDigest(claim.key(), this::onDigest, () -> fail(Status.REFUSED)));
   }
 
   private void onDigest(StoredRow head, long digest) {
@@ -84,7 +86,6 @@ final class ClaimRequest extends LockRequest {
   /** Whether a read-check would demand more than a quorum of equal digests. */
   private boolean needsReadCheck() {
     return !ports.shard.freshness().isCurrent(claim.partition())
-        || ports.shard.ring().keyspaces().isLinearizable(claim.key())
         || ports.shard.ring().epochOf(claim.partition()) != claim.epoch()
         || (claim.role() != Role.REPLICA
             && FailbackGuard.isReturning(ports.shard, claim.partition()));

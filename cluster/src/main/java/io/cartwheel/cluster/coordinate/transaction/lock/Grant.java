@@ -48,6 +48,9 @@ final class Grant {
   /** A first excerpt is longer only if it has long elements. */
   private static final int SMALL_EXCERPT_BYTES = 32 << 10;
 
+  /** In place of the arrivals, for a snapshot that its attempt validates later. */
+  private static final long UNCHECKED = -1;
+
   private final RequestShard shard;
   private final Key key;
   private final LongConsumer onResized;
@@ -67,7 +70,7 @@ final class Grant {
   private @Nullable ActorLoan loan;
 
   /** The key's {@link LocalElements.Held#arrivals} at the end of the read-check. */
-  private long checkedArrivals;
+  private long checkedArrivals = UNCHECKED;
 
   private long maxValueBytes = Long.MAX_VALUE;
   private long snapshot;
@@ -185,7 +188,8 @@ final class Grant {
           asked.id(), whole.head(), whole.dot(), whole.spent(), whole.index(), whole.excerpt());
     }
     if (loan == null
-        && replicas.keyspace().isLinearizable()
+        && replicas.keyspace().isStrict()
+        && checkedArrivals != UNCHECKED
         && pin().arrivals() != checkedArrivals) {
       // While the disk was read, repair may have brought an element that the replica has removed.
       return AttemptResult.BUSY.toRefusal(asked.id());

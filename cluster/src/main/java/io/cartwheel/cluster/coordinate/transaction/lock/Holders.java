@@ -4,11 +4,14 @@ import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.transaction.lock.LockRecovery.Fate;
 import io.cartwheel.cluster.memory.OverdraftBudget;
 import io.cartwheel.cluster.message.Attempt;
+import io.cartwheel.cluster.message.TransactionMessages.Lock;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.shard.KeyLocks;
 import io.cartwheel.cluster.shard.Promises;
 import io.cartwheel.cluster.version.Dot;
 import io.cartwheel.cluster.version.RequestId;
+import io.cartwheel.storage.Durability;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -107,11 +110,17 @@ final class Holders {
 
   private final RequestShard shard;
   private final Promises promises;
+  private final AwaitedNodes awaited;
   private final OverdraftBudget<Attempt> budget;
   private final Map<RequestId, Holder> holders = new LinkedHashMap<>();
   private final Set<RequestId> ended = new LinkedHashSet<>();
 
-  Holders(RequestShard shard, OverdraftBudget<Attempt> budget, Promises promises) {
+  Holders(
+      RequestShard shard,
+      OverdraftBudget<Attempt> budget,
+      Promises promises,
+      AwaitedNodes awaited) {
+    this.awaited = awaited;
     this.promises = promises;
     this.shard = shard;
     this.budget = budget;
@@ -125,7 +134,7 @@ final class Holders {
       return false;
     }
     Held held = new Held(key, shard.locks().lock(key, attempt), memory, bytes, copies);
-    if (attempt.isStrict() && shard.ring().keyspaces().isLinearizable(key)) {
+    if (attempt.isStrict() && shard.ring().keyspaces().isStrict(key)) {
       new StoredLock(key, attempt, copies).putInto(promises);
       held.isStored = true;
     }
@@ -166,6 +175,7 @@ final class Holders {
           new StrictRecovery(
                   shard,
                   attempt,
+                  awaited,
                   holder::storedKeys,
                   holder::setBlocked,
                   () -> breakLocks(id, Fate.ENDED))
@@ -178,7 +188,18 @@ final class Holders {
     }
   }
 
-  /** Whether the attempt has locked a linearizable key here, and still holds locks. */
+  /** Runs the task once the attempt's lock of a key outlasts all that the key's rows would. */
+  void whenStored(Lock asked, Runnable task) {
+    Held held = heldIn(asked.attempt().id(), asked.partition()).get(asked.key());
+    if (held == null || !held.isStored) {
+      task.run();
+    } else {
+      boolean isSynced = shard.ring().keyspaces().of(asked.key()).fsync() == Keyspace.Fsync.ALWAYS;
+      shard.rows().whenStored(isSynced ? Durability.SYNCED : Durability.BUFFERED, task);
+    }
+  }
+
+  /** Whether the attempt has locked a strict key here, and still holds locks. */
   boolean isStrict(RequestId attempt) {
     Holder holder = holders.get(attempt);
     return holder != null && holder.strict != null;

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.coordinate.transaction.lock;
 
+import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.TransactionMessages.Verdict;
@@ -9,6 +10,7 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.shard.LocalElements;
 import io.cartwheel.cluster.shard.RecentCalls;
+import io.cartwheel.cluster.shard.Votes;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -16,9 +18,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Brings keys up to date before their locks end without a delivery. The record may have reached the
- * other two owners and been forgotten, so one other owner with a vote is enough, or else both. On
- * the shard's loop only.
+ * Brings keys up to date before their locks end without a delivery. The record may have reached a
+ * write quorum of the other owners, and been forgotten. So it asks enough owners with a vote to
+ * meet that quorum, or else all. On the shard's loop only.
  */
 final class LockRepair {
   private static final int AT_ONCE = 16;
@@ -37,7 +39,7 @@ final class LockRepair {
   /** Begins, or repeats what has failed. */
   void advance() {
     for (KeyRepair repair : List.copyOf(running)) {
-      if (repair.owners.epoch() == shard.ring().epochOf(repair.owners.partition())) {
+      if (repair.isOfPresentOwners()) {
         repair.askOwners();
       } else {
         repair.end();
@@ -54,9 +56,11 @@ final class LockRepair {
   private void beginMore() {
     while (running.size() < AT_ONCE && !waiting.isEmpty()) {
       Key key = waiting.remove();
-      Owners owners = shard.ring().ownersOf(key);
-      if (owners.ownPlace() >= 0 && shard.ring().keyspaces().isLinearizable(key)) {
-        KeyRepair repair = new KeyRepair(shard.elements().hold(key), owners);
+      KeyReplicas replicas = KeyReplicas.of(shard.ring(), key);
+      if (replicas.owners().ownPlace() >= 0
+          && replicas.keyspace().isStrict()
+          && !replicas.policy().overlap().isOne()) {
+        KeyRepair repair = new KeyRepair(shard.elements().hold(key), replicas);
         running.add(repair);
         repair.askOwners();
       }
@@ -73,9 +77,18 @@ final class LockRepair {
     private final Set<NodeName> pulling = new TreeSet<>();
     private final Set<NodeName> pulled = new TreeSet<>();
 
-    KeyRepair(LocalElements.Held held, Owners owners) {
+    private final Set<NodeName> voters = new TreeSet<>();
+    private final KeyReplicas replicas;
+
+    KeyRepair(LocalElements.Held held, KeyReplicas replicas) {
       this.held = held;
-      this.owners = owners;
+      this.replicas = replicas;
+      this.owners = replicas.owners();
+    }
+
+    boolean isOfPresentOwners() {
+      return owners.epoch() == shard.ring().epochOf(owners.partition())
+          && replicas.keyspace().equals(shard.ring().keyspaces().of(held.key()));
     }
 
     void askOwners() {
@@ -92,10 +105,13 @@ final class LockRepair {
      */
     private void onPulled(NodeName owner, boolean hasAll) {
       pulling.remove(owner);
-      if (hasAll && running.contains(this)) {
+      int copies = replicas.keyspace().n();
+      if (hasAll
+          && running.contains(this)
+          && shard.votes().canName(new Votes.Group(owners.partition(), copies))) {
         calls.ask(
             owner,
-            id -> new VoteMessages.AskVote(id, owners.partition(), owners.epoch()),
+            id -> new VoteMessages.AskVote(id, owners.partition(), owners.epoch(), copies),
             this::onVote);
       }
     }
@@ -103,7 +119,11 @@ final class LockRepair {
     private void onVote(NodeName owner, Message.Reply reply) {
       if (reply instanceof Verdict hasVote) {
         pulled.add(owner);
-        if (hasVote.yes() || pulled.size() == owners.copies() - 1) {
+        if (hasVote.yes()) {
+          voters.add(owner);
+        }
+        if (voters.size() + 1 >= replicas.policy().overlap().size()
+            || pulled.size() + 1 == owners.copies()) {
           end();
           beginMore();
         }

@@ -11,7 +11,7 @@ import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 
 /**
- * The lock of a linearizable key, as its owner stores it.
+ * The lock of a strict key, as its owner stores it.
  *
  * @param copies the key's n at the executor
  */
@@ -37,6 +37,9 @@ public record StoredLock(Key key, Attempt attempt, int copies) {
   }
 
   private static byte[] subjectOf(Key key) {
-    return new ByteWriter().writeVarint(key.database()).writeBytes(key.bytes()).finish();
+    return new ByteWriter(Long.BYTES + key.bytes().length)
+        .writeVarint(key.database())
+        .writeBytes(key.bytes())
+        .finish();
   }
 }

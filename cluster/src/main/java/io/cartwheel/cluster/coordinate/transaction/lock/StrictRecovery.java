@@ -18,16 +18,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the place of {@link LockRecovery} for an attempt's linearizable keys. Silence decides
- * nothing here. The locks end without the attempt's rows only if it is <em>settled</em>: it can
- * never commit, or a majority has its rows. That is so if its executor says it, or if all witnesses
- * have fenced it.
+ * Takes the place of {@link LockRecovery} for an attempt's strict keys. Silence decides nothing
+ * here. The locks end without the attempt's rows only if it is <em>settled</em>: it can never
+ * commit, or a majority has its rows. That is so if its executor says it, or if all witnesses have
+ * fenced it.
  */
 final class StrictRecovery extends Operation {
   /** The keys count as blocked after so many request timeouts without an executor at work. */
   private static final int BLOCKED_TIMEOUTS = 3;
 
   private final Attempt attempt;
+  private final AwaitedNodes awaited;
   private final Supplier<List<Key>> keys;
   private final Runnable release;
   private final Consumer<Boolean> onBlocked;
@@ -46,17 +47,19 @@ final class StrictRecovery extends Operation {
   private @Nullable LockRepair repair;
 
   /**
-   * @param keys the linearizable keys that the attempt holds at this shard
+   * @param keys the strict keys that the attempt holds at this shard
    * @param onBlocked told when the executor goes missing, and when it is found at work again
    */
   StrictRecovery(
       RequestShard shard,
       Attempt attempt,
+      AwaitedNodes awaited,
       Supplier<List<Key>> keys,
       Consumer<Boolean> onBlocked,
       Runnable release) {
     super(shard);
     this.attempt = attempt;
+    this.awaited = awaited;
     this.keys = keys;
     this.release = release;
     this.onBlocked = onBlocked;
@@ -111,6 +114,16 @@ final class StrictRecovery extends Operation {
   }
 
   private void countBlocked(int now) {
+    if (now > 0 && repair == null) {
+      awaited.put(
+          this,
+          attempt.witnesses().stream()
+              .filter(one -> !cannotDeliver(one) && !shard.health().isReachable(one))
+              .toList());
+    } else if (blockedKeys > 0) {
+      awaited.remove(this);
+    }
+
     shard.metrics().transactions.blockedKeys.inc(now - blockedKeys);
     blockedKeys = now;
   }

@@ -134,6 +134,10 @@ final class Replication extends QuorumWrite implements MergeOutbox.Part, LargeSt
 
   @Override
   protected boolean mayTake(NodeName node) {
+    if (set.hasStrictKey && !owners.include(node)) {
+      // Such rows come from another site, whose home may move here once they count as stored.
+      return false;
+    }
     return mutation.hasNewValue() ? shard.health().takesValues(node) : super.mayTake(node);
   }
 

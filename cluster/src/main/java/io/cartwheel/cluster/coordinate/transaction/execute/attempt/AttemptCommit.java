@@ -4,6 +4,7 @@ import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.transaction.commit.CommitRecord;
+import io.cartwheel.cluster.coordinate.transaction.commit.CommitRule;
 import io.cartwheel.cluster.coordinate.transaction.commit.DataMove;
 import io.cartwheel.cluster.coordinate.transaction.commit.OutcomeInquiry;
 import io.cartwheel.cluster.coordinate.transaction.commit.OutcomeInquiry.Finding;
@@ -15,6 +16,7 @@ import io.cartwheel.cluster.coordinate.transaction.execute.context.Abort;
 import io.cartwheel.cluster.coordinate.transaction.execute.context.ExecutorShard;
 import io.cartwheel.cluster.coordinate.transaction.execute.context.Member;
 import io.cartwheel.cluster.coordinate.transaction.execute.prepare.CommitCheck;
+import io.cartwheel.cluster.coordinate.transaction.execute.prepare.EarlyMergeRule;
 import io.cartwheel.cluster.coordinate.transaction.execute.prepare.RecordStorage;
 import io.cartwheel.cluster.coordinate.transaction.execute.run.CommandRunner;
 import io.cartwheel.cluster.coordinate.transaction.execute.workspace.KeySources;
@@ -112,10 +114,26 @@ final class AttemptCommit implements RecordSender.Listener, RecordDelivery.Liste
     }
     boolean toDisk = isSynced || KeyReplicas.durability(replicas) == Durability.SYNCED;
     move = toDisk ? null : found;
-    // The stored locks of a strict attempt outlast a power loss, and hide a part of its rows.
-    needsOwnerCopies = isSynced && builder.hasSlicedShare() && !attempt.isStrict();
-    propose(built, toDisk);
+    // Synced locks outlast a power loss, and hide a part of the rows.
+    needsOwnerCopies =
+        isSynced && builder.hasSlicedShare() && !(attempt.isStrict() && areLocksSynced(replicas));
+    CommitRule rule = toDisk ? CommitRule.SYNCED_COPY : CommitRule.ONE_COPY;
+    if (!toDisk && RecordStorage.changesReplicatedStrictKey(keys)) {
+      rule = CommitRule.againstPowerLoss(shard.ring(), attempt.witnesses());
+    }
+    propose(
+        built,
+        rule,
+        rule == CommitRule.TWO_COPIES
+            ? EarlyMergeRule.of(shard.ring(), keys)
+            : EarlyMergeRule.UNLOCK);
     return null;
+  }
+
+  private static boolean areLocksSynced(List<KeyReplicas> keys) {
+    return keys.stream()
+        .map(KeyReplicas::keyspace)
+        .allMatch(one -> one.isStrict() && !one.isStrictButUnsynced());
   }
 
   /** One client's DEL beside another's SET is no move. Only a thread writes undeclared keys. */
@@ -124,12 +142,14 @@ final class AttemptCommit implements RecordSender.Listener, RecordDelivery.Liste
         || members.stream().anyMatch(one -> one.request().keys().size() > 1);
   }
 
-  private void propose(CommitRecord built, boolean toDisk) {
+  private void propose(CommitRecord built, CommitRule rule, EarlyMergeRule early) {
     state.enter(Phase.PROPOSING);
     record = built;
     executor.delivered().tell(attempt.witnesses());
-    state.merges.plan(attempt, built, move != null);
-    sender = new RecordSender(shard, attempt, built, state.merges, toDisk, this);
+    if (early != EarlyMergeRule.NO_MERGE) {
+      state.merges.plan(attempt, built, move != null, early == EarlyMergeRule.KEEP_LOCKS);
+    }
+    sender = new RecordSender(shard, attempt, built, state.merges, rule, this);
     sender.start();
   }
 
@@ -217,8 +237,8 @@ final class AttemptCommit implements RecordSender.Listener, RecordDelivery.Liste
   @Override
   public void onEnded(boolean isDelivered) {
     if (isDelivered) {
+      executor.delivered().add(attempt.id(), record(), holders, move, state.merges);
       state.end();
-      executor.delivered().add(attempt.id(), record(), holders, move);
       if (ownerCopies != null) {
         ownerCopies.forget();
       }
@@ -249,6 +269,9 @@ final class AttemptCommit implements RecordSender.Listener, RecordDelivery.Liste
   private void answer(Finding finding, Publication.Outcome otherwise) {
     state.publication.end(finding == Finding.DELIVERED ? Publication.Outcome.STORED : otherwise);
     state.end();
+    if (finding != Finding.UNKNOWN) {
+      executor.strict().onSettled(attempt);
+    }
     shard.metrics().transactions.inDoubt.inc(finding == Finding.UNKNOWN ? 1 : 0);
     int needed = CommitCheck.quorumOf(workspace.lockedKeys().get(0).replicas(), members).size();
     for (Member<?> member : members) {

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.coordinate.transaction.execute.context;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.Attempt;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.version.RequestId;
@@ -19,21 +20,24 @@ public final class StrictAttempts {
   private @Nullable Long process;
 
   /**
-   * Makes an attempt strict if the cluster has linearizable keys, which a script may use
-   * undeclared. Not if the executor is its own witness: its failure alone would block the keys.
+   * Makes an attempt strict if the cluster has strict keys, which a script may use undeclared. Not
+   * if the executor is its own witness: its failure alone would block the keys.
    */
   public Attempt begin(Ring ring, Attempt attempt) {
-    if (!ring.keyspaceChange().involvesLinearizable()
-        || attempt.witnesses().contains(ring.self())) {
+    if (!ring.keyspaceChange().involvesStrict() || attempt.witnesses().contains(ring.self())) {
       return attempt;
     }
     process = attempt.id().process();
+    boolean isShort = ring.isActive(Feature.STRICT_QUORUMS);
     return new Attempt(
         attempt.id(),
         attempt.executor(),
         attempt.age(),
         attempt.witnesses(),
-        attempt.witnesses().stream().map(ring::directoryOf).toList());
+        attempt.witnesses().stream()
+            .map(ring::directoryOf)
+            .map(id -> isShort ? Attempt.shortened(id) : id)
+            .toList());
   }
 
   /** The attempt's record has been sent, and may not have reached a majority of owners. */
@@ -42,6 +46,11 @@ public final class StrictAttempts {
       doubtfulUpTo = Math.max(doubtfulUpTo, doubts.first());
       doubts.pollFirst();
     }
+  }
+
+  /** The witnesses have told that the attempt has been delivered, or can never commit. */
+  public void onSettled(Attempt attempt) {
+    doubts.remove(attempt.id().sequence());
   }
 
   /**

@@ -217,7 +217,15 @@ final class KeyRequests {
     }
 
     void onBlocked(AttemptResult how) {
-      abort(Abort.Cause.BLOCKED, how, false);
+      if (how.outcome() == Outcome.BLOCKED_HERE
+          && !locksQuorum()
+          && scope.sources().isOptimistic()) {
+        // An attempt that locks first can turn to the other owners.
+        workspace.abort(Abort.of(Abort.Cause.UNCONFIRMED));
+        advance();
+      } else {
+        abort(Abort.Cause.BLOCKED, how, false);
+      }
     }
 
     /** Other keys stay locked meanwhile, and asking again costs the coordinator little. */

@@ -12,8 +12,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Locks a key at all its owners in the round trip that fetches it. Unlike a {@link Validation},
- * that needs no order: if one owner restarts and forgets its lock, every quorum still meets another
- * lock.
+ * that needs no order: if one owner loses its lock, every quorum still meets another lock.
  */
 @NullMarked
 public final class ParallelLocks {
@@ -24,7 +23,17 @@ public final class ParallelLocks {
   }
 
   public static boolean arePossible(Ring ring, KeyReplicas key) {
-    return key.isAnyQuorumEnough(ring) && ring.choice().areAllPrompt(key.owners());
+    if (!key.isAnyQuorumEnough(ring)
+        || key.needsLockFirst(ring)
+        || !ring.choice().areAllPrompt(key.owners())) {
+      return false;
+    }
+    for (NodeName owner : key.owners().committed()) {
+      if (key.isAbstaining(ring, owner)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** The coordinator gets a claim too, because its snapshot does not say whether it is in sync. */

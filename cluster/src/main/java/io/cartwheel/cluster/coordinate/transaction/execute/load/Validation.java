@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  * Plans where optimistic reads are locked and compared: at each key's coordinator, because a blind
  * write there asks nobody, and at enough other owners for the lock quorum.
  *
- * <p>The order matters. An owner that restarts forgets its locks, and only a peer's older lock
- * keeps it from counting as in sync. So this node locks first, and a remote coordinator confirms
- * last. For a key that this node owns, a quorum of two still takes a single round between nodes.
+ * <p>The order matters. An owner that has lost its locks waits only for a peer's older lock before
+ * it counts again. So this node locks first, and a remote coordinator confirms last. For a key that
+ * this node owns, a quorum of two still takes a single round between nodes.
  */
 final class Validation {
   private final Ring ring;
@@ -55,7 +55,8 @@ final class Validation {
       NodeName owner = owners.get(i);
       if (!owner.equals(coordinator)
           && !owner.equals(ring.self())
-          && ring.health().isReachable(owner)) {
+          && ring.health().isReachable(owner)
+          && !key.replicas().isAbstaining(ring, owner)) {
         peers.add(new Item(owner, key, Role.REPLICA));
         missing--;
       }

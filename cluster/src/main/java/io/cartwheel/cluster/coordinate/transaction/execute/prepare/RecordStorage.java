@@ -75,6 +75,21 @@ public final class RecordStorage {
     return changed != null && changed.losesData();
   }
 
+  /**
+   * Whether one machine's power loss could take the record of a strict key, and leave its rows
+   * elsewhere.
+   */
+  public static boolean changesReplicatedStrictKey(List<WorkspaceKey> keys) {
+    for (WorkspaceKey key : keys) {
+      if (key.isChanged()
+          && key.replicas().keyspace().isStrict()
+          && key.replicas().owners().copies() > 1) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Whether the changes only remove, but store values that low disks are to take. */
   public static boolean isRemoval(Ring ring, List<WorkspaceKey> keys) {
     if (hasContent(keys, Content.NEW_VALUES) || !hasContent(keys, Content.REMAINDER)) {

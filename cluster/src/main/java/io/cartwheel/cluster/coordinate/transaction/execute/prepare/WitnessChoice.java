@@ -1,6 +1,5 @@
 package io.cartwheel.cluster.coordinate.transaction.execute.prepare;
 
-import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;
@@ -47,8 +46,7 @@ public final class WitnessChoice {
    * the record.
    */
   public static List<NodeName> of(Ring ring, List<Key> keys) {
-    if (keys.isEmpty()
-        || ring.keyspaces().of(keys.get(0)).consistency() != Consistency.TRANSACTIONAL) {
+    if (keys.isEmpty() || !ring.keyspaces().of(keys.get(0)).consistency().isTransactional()) {
       return of(ring);
     }
     List<NodeName> all = ring.ownersOf(keys.get(0)).preferenceList();

@@ -148,8 +148,7 @@ final class BatchSharing {
   private @Nullable Route routeOf(Key name, int w) {
     KeyReplicas key = KeyReplicas.of(shard.ring(), name);
     boolean isShareable =
-        !key.keyspace().isLinearizable()
-            && ParallelLocks.arePossible(shard.ring(), key)
+        ParallelLocks.arePossible(shard.ring(), key)
             && (key.owners().ownPlace() < 0 || shard.freshness().isSurelyCurrent(key.partition()));
     return isShareable
         ? new Route(new TreeSet<>(key.owners().committed()), key.keyspace(), w)

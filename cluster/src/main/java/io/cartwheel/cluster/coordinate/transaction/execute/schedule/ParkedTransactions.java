@@ -2,11 +2,14 @@ package io.cartwheel.cluster.coordinate.transaction.execute.schedule;
 
 import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.CoordinatorSettings;
+import io.cartwheel.cluster.coordinate.operation.FallbackRule;
+import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.transaction.execute.context.Member;
 import io.cartwheel.cluster.environment.Backoff;
 import io.cartwheel.cluster.request.TransactionRequest;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.Quorum;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -58,9 +61,21 @@ final class ParkedTransactions {
     member.request().permit().release();
     if (!member.request().awaitsBlockedKeys()) {
       member.fail(shard, TransactionRequest.BLOCKED);
-    } else if (!tryAdd(shard, member, key)) {
+    } else if (!refuseInMinority(shard, member, key) && !tryAdd(shard, member, key)) {
       refuse(shard, member);
     }
+  }
+
+  /** Returns false if the missing owners may only have stalled. */
+  private static boolean refuseInMinority(RequestShard shard, Member<?> member, Key key) {
+    KeyReplicas replicas = KeyReplicas.of(shard.ring(), key);
+    AttemptResult refusal =
+        FallbackRule.forLock(shard, replicas)
+            .refusalOfMinority(replicas.owners(), replicas.policy().lock());
+    if (refusal != null) {
+      member.fail(shard, shard.failureOf(refusal, member.arrivalNanos(), false));
+    }
+    return refusal != null;
   }
 
   private synchronized boolean tryAdd(RequestShard shard, Member<?> member, Key key) {
@@ -117,7 +132,7 @@ final class ParkedTransactions {
     private void probeLater() {
       CoordinatorSettings settings = shard.settings();
       long pauseMillis =
-          Backoff.doubled(settings.lockPollMillis(), probes++, settings.attemptTimeoutMillis());
+          Backoff.doubled(settings.lockPollMillis(), probes++, settings.replicaTimeoutMillis());
       shard.loop().schedule(pauseMillis, this::probe);
     }
 
@@ -129,7 +144,13 @@ final class ParkedTransactions {
         return;
       }
       minorityNanos = Math.min(minorityNanos, shard.time().machineNanos());
-      for (Member<?> member : remove(this, this::isOutOfPatience)) {
+      KeyReplicas replicas = KeyReplicas.of(shard.ring(), key);
+      FallbackRule rule = FallbackRule.forLock(shard, replicas);
+      Quorum quorum = replicas.policy().lock();
+      boolean haveFailed = rule.refusalOfMinority(replicas.owners(), quorum) != null;
+      boolean mayHaveStalled = rule.isAwaitingOwners(replicas.owners(), quorum);
+      for (Member<?> member :
+          remove(this, one -> haveFailed || (!mayHaveStalled && isOutOfPatience(one)))) {
         member.fail(shard, shard.failureOf(minority, member.arrivalNanos(), false));
       }
       if (!isStopped) {

@@ -46,7 +46,7 @@ public record KeySources(
     Owners owners = key.owners();
     if (!isOptimistic
         || ring.keyspaceChange().isUnderWay()
-        || key.keyspace().isLinearizable()
+        || key.needsLockFirst(ring)
         || !owners.isSettled()
         || !owners.include(coordinator)
         || !key.policy()
@@ -60,6 +60,7 @@ public record KeySources(
     }
     return (isLarge || executor.shard().freshness().isSurelyCurrent(key.partition()))
             && !ring.health().isDiskLow(ring.self())
+            && !key.isAbstaining(ring, ring.self())
         ? Source.OWN_REPLICA
         : Source.QUORUM;
   }
@@ -69,10 +70,20 @@ public record KeySources(
     return executor.shard().choice().lockCoordinator(owners, suspects);
   }
 
-  /** As {@link #coordinatorOf}, but another owner in place of one that lags, where that is safe. */
+  /**
+   * As {@link #coordinatorOf}, but another owner in place of one that abstains, or of one that lags
+   * where that is safe.
+   */
   public NodeName promptCoordinatorOf(KeyReplicas key) {
     NodeName usual = coordinatorOf(key.owners());
     Ring ring = executor.shard().ring();
+    if (key.isAbstaining(ring, usual)) {
+      return key.owners().committed().stream()
+          .filter(ring.choice().coordinators(key.owners()))
+          .filter(owner -> !suspects.contains(owner) && !key.isAbstaining(ring, owner))
+          .findFirst()
+          .orElse(usual);
+    }
     return key.isAnyQuorumEnough(ring)
         ? ring.choice().promptLockCoordinator(key.owners(), key.policy(), usual, suspects)
         : usual;

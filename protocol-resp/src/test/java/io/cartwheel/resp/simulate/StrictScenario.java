@@ -2,19 +2,22 @@ package io.cartwheel.resp.simulate;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.SimulatedDisk;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Ownership;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Iterator;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -22,12 +25,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Six nodes with linearizable keys, for tests that place each fault exactly. Each node has one
- * role: the owners a, b and c of a list, of which the first two lock it; an executor; and its two
- * witnesses.
+ * Six nodes with strict keys, for tests that place each fault exactly. Each node has one role: the
+ * owners a, b and c of a list, of which the first two lock it; an executor; and its two witnesses.
+ * Witnesses own a transaction's first key, so {@link #execute} names one of theirs.
  */
-abstract class LinearizableScenario {
+abstract class StrictScenario {
   static final String APPLY = "Apply.*";
+  static final String CLAIM = "(Try)?LockAll|LockAndFetch";
   static final String REPAIR = "Compare(Roots|Rows)|Merge";
 
   /** Longer than any timeout of the protocol, except that of a command at a lock. */
@@ -36,9 +40,14 @@ abstract class LinearizableScenario {
   record Loss(String step, List<SimulatedNode> from, List<SimulatedNode> to) {}
 
   final List<Loss> losses = new ArrayList<>();
+
+  private record Lost(String to, Message message) {}
+
+  private final List<Lost> lost = new ArrayList<>();
   private final List<Message> sent = new ArrayList<>();
   Simulation simulation;
   String key;
+  private String firstKey;
   SimulatedNode a;
   SimulatedNode b;
   SimulatedNode c;
@@ -48,30 +57,58 @@ abstract class LinearizableScenario {
 
   @BeforeEach
   void start(@TempDir Path directory) {
-    simulation = Simulation.startStrict(new Setup(1, 6, 1, Set.of(), true), directory, false);
-    Ownership ownership = simulation.nodes.get(0).process().node().ring().ownership();
-    // Witnesses follow their executor in the preference list of the first partition.
-    key =
-        IntStream.iterate(0, i -> i + 1)
-            .mapToObj(i -> "k" + i)
-            .filter(
-                name -> ownership.partitionOf(new Key(name.getBytes(StandardCharsets.UTF_8))) == 0)
-            .findFirst()
-            .orElseThrow();
-    Iterator<SimulatedNode> roles =
-        ownership.of(0).preferenceList().stream()
-            .map(name -> simulation.nodes.get(Integer.parseInt(name.value().substring(1))))
-            .iterator();
-    a = roles.next();
-    b = roles.next();
-    c = roles.next();
-    executor = roles.next();
-    witness = roles.next();
-    otherWitness = roles.next();
+    simulation = new Simulation(new Setup(1, 6, 1, Set.of(), true), directory, false);
+    startNodes();
+    key = keyWhere(name -> partitionOf(name) == 0);
+    List<SimulatedNode> owners = ownersOf(key);
+    firstKey = keyWhere(name -> Collections.disjoint(owners, ownersOf(name)));
+    a = owners.get(0);
+    b = owners.get(1);
+    c = owners.get(2);
+    executor = ownersOf(firstKey).get(0);
+    witness = ownersOf(firstKey).get(1);
+    otherWitness = ownersOf(firstKey).get(2);
     assertEquals("1", ask(executor, "RPUSH", key, "0"));
     simulation.time.advanceMillis(1_000);
     simulation.network.setWeather(this::passage);
     losses.add(new Loss("Lock", List.of(a), List.of(c)));
+    losses.add(new Loss(CLAIM, List.of(executor), List.of(c)));
+  }
+
+  void startNodes() {
+    simulation.startFallible(Consistency.LINEARIZABLE);
+  }
+
+  private static String keyWhere(Predicate<String> fits) {
+    return IntStream.range(0, 10_000).mapToObj(i -> "k" + i).filter(fits).findFirst().orElseThrow();
+  }
+
+  private Ownership ownership() {
+    return simulation.nodes.get(0).process().node().ring().ownership();
+  }
+
+  private int partitionOf(String name) {
+    return ownership().partitionOf(new Key(name.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  private List<SimulatedNode> ownersOf(String name) {
+    return ownership().of(partitionOf(name)).committed().stream()
+        .map(owner -> simulation.nodes.get(Integer.parseInt(owner.value().substring(1))))
+        .toList();
+  }
+
+  /** Begins a command at the executor, with witnesses that are no owners of its keys. */
+  Call execute(Object... words) {
+    return executeScript("return redis.call(unpack(ARGV))", words);
+  }
+
+  Call executeScript(String script, Object... arguments) {
+    List<String> keys =
+        Stream.of(arguments)
+            .map(Object::toString)
+            .filter(word -> word.equals(key) || word.contains("{" + key + "}"))
+            .toList();
+    return begin(executor, "EVAL", script, 1 + keys.size(), firstKey, keys, List.of(arguments));
   }
 
   @AfterEach
@@ -84,9 +121,14 @@ abstract class LinearizableScenario {
     lose(APPLY, owners);
     // Fallbacks would bring the rows as hints.
     lose("Merge", owners);
-    Call push = begin(executor, "RPUSH", key, "x");
-    awaitSent(APPLY);
+    Call push = execute("RPUSH", key, "x");
+    awaitCommit();
     return push;
+  }
+
+  void awaitCommit() {
+    awaitSent("StoreRecord");
+    awaitSent(APPLY);
   }
 
   /** Pushes x while an owner is down, and keeps repair from bringing it there. */
@@ -121,6 +163,9 @@ abstract class LinearizableScenario {
                 has(loss.from, from)
                     && has(loss.to, to)
                     && FaultSchedule.isOfStep(message, loss.step));
+    if (isLost) {
+      lost.add(new Lost(to, message));
+    }
     return new VirtualNetwork.Passage(isLost ? List.of() : List.of(delayNanos), false);
   }
 
@@ -138,6 +183,16 @@ abstract class LinearizableScenario {
         LONG_MILLIS);
     assertFalse(sent.isEmpty(), "no " + step);
     return sent.get(0);
+  }
+
+  /** The first message of the step that has been lost on its way to the node. */
+  Message awaitLost(String step, SimulatedNode to) {
+    Predicate<Lost> isWanted =
+        one -> one.to.equals(to.address) && FaultSchedule.isOfStep(one.message, step);
+    assertTrue(
+        simulation.time.runUntil(() -> lost.stream().anyMatch(isWanted), LONG_MILLIS),
+        "no " + step);
+    return lost.stream().filter(isWanted).findFirst().orElseThrow().message;
   }
 
   static void kill(SimulatedNode... nodes) {
