@@ -40,7 +40,12 @@ public final class FaultyCluster implements AutoCloseable {
    * #join}.
    */
   public static FaultyCluster prepareWithSpare(int size, String... settings) {
-    return new FaultyCluster(TestCluster.prepare(size + 1, settings), size);
+    return prepareWithOthers(size, 1, settings);
+  }
+
+  /** As {@link #prepare}, with further nodes that are no members, and that the caller starts. */
+  public static FaultyCluster prepareWithOthers(int size, int others, String... settings) {
+    return new FaultyCluster(TestCluster.prepare(size + others, settings), size);
   }
 
   /** Nodes that serve. */

@@ -8,15 +8,20 @@ import java.util.List;
 import java.util.Map;
 
 /** The nodes of a cluster, each on a {@link ForgetfulDisk} of its own. */
-final class Machines implements AutoCloseable {
+public final class Machines implements AutoCloseable {
   private final Map<TestNode, ForgetfulDisk> disks = new LinkedHashMap<>();
 
   private Machines() {}
 
   /** Null where such disks cannot be mounted; before the nodes' first start. */
   static Machines of(TestCluster cluster) {
+    return of(cluster.nodes());
+  }
+
+  /** The same for some nodes. */
+  public static Machines of(List<TestNode> nodes) {
     Machines machines = new Machines();
-    for (TestNode node : cluster.nodes()) {
+    for (TestNode node : nodes) {
       ForgetfulDisk disk = ForgetfulDisk.mount(node.dataDirectory());
       if (disk == null) {
         machines.close();
@@ -35,7 +40,7 @@ final class Machines implements AutoCloseable {
    *
    * @param seed as for {@link ForgetfulDisk#cut}
    */
-  void cut(List<TestNode> nodes, long seed) {
+  public void cut(List<TestNode> nodes, long seed) {
     for (int i = 0; i < nodes.size(); i++) {
       disks.get(nodes.get(i)).cut(seedOf(i, seed));
     }
@@ -72,7 +77,7 @@ final class Machines implements AutoCloseable {
   }
 
   /** The power is back, and the nodes are started. */
-  void start(List<TestNode> nodes) {
+  public void start(List<TestNode> nodes) {
     nodes.forEach(node -> disks.get(node).restore());
     nodes.forEach(TestNode::start);
   }
