@@ -43,4 +43,9 @@ final class ForeignEngine extends ForeignStore implements StorageEngine {
   public long progress() {
     return call(engine::progress);
   }
+
+  @Override
+  public long logRoomBytes() {
+    return call(engine::logRoomBytes);
+  }
 }

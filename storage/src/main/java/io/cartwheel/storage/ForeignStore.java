@@ -56,6 +56,27 @@ class ForeignStore implements BackingStore {
   }
 
   @Override
+  public boolean canPin() {
+    return call(engine::canPin);
+  }
+
+  @Override
+  public Pin pin() {
+    Pin pin = required(call(engine::pin), "pin");
+    return new Pin() {
+      @Override
+      public StorageIterator scan(Table table, byte @Nullable [] from, byte @Nullable [] to) {
+        return new Walk(required(call(() -> pin.scan(table, from, to)), "scan"), from, to);
+      }
+
+      @Override
+      public void close() {
+        run(pin::close);
+      }
+    };
+  }
+
+  @Override
   public long approximateSizeBytes(Table table, byte @Nullable [] from, byte @Nullable [] to) {
     return call(() -> engine.approximateSizeBytes(table, from, to));
   }
