@@ -20,6 +20,7 @@ import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.VersionVector;
 import io.cartwheel.storage.WriteBatch.Operation;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -75,14 +76,15 @@ final class Narrator {
         String hint = RowProbe.hint(operation.key());
         add(at + (operation.value() == null ? " no longer keeps " : " keeps ") + hint);
       } else if (operation.table().equals(NodeStore.RECORDS)) {
-        add(at + " " + recordWords(operation.value()));
+        add(at + " " + recordWords(operation.key(), operation.value()));
       }
     }
   }
 
-  private static String recordWords(byte[] stored) {
+  private static String recordWords(byte[] name, byte[] stored) {
     if (stored == null) {
-      return "deletes the commit record";
+      boolean isPromise = ByteBuffer.wrap(name).getLong(Long.BYTES) == -1;
+      return isPromise ? "deletes the lock" : "deletes the commit record";
     }
     return Promise.isOne(stored)
         ? "stores a " + Promise.decode(stored).kind().name().toLowerCase(java.util.Locale.ROOT)

@@ -38,6 +38,12 @@ class SystemDatabaseTest {
   private void start(long seed, int size) {
     cluster = new SimulatedCluster(directory, seed, size, 1);
     cluster.startAll();
+    cluster.await(
+        () ->
+            IntStream.range(0, size)
+                .mapToObj(cluster::machine)
+                .noneMatch(one -> one.node.ring().admin().upgrade().isFounding()),
+        "the first version");
   }
 
   @AfterEach

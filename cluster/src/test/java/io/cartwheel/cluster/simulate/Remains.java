@@ -4,6 +4,7 @@ import io.cartwheel.cluster.replica.RowProbe;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.shard.Promise;
 import io.cartwheel.cluster.version.Row;
+import java.util.List;
 
 /** What nodes still have that is to go by itself once all is well. */
 final class Remains {
@@ -47,7 +48,8 @@ final class Remains {
       String left = machine.isRunning() ? machine.leftovers() : null;
       if (left == null
           && machine.isRunning()
-          && !machine.disk.rows(NodeStore.RECORDS).values().stream().allMatch(Remains::isFence)) {
+          && !machine.disk.rows(NodeStore.RECORDS).values().stream()
+              .allMatch(Remains::isPermanent)) {
         left = "a commit record";
       }
       if (left != null) {
@@ -61,8 +63,9 @@ final class Remains {
     }
   }
 
-  /** A fence shares the table of the records, and outlives its attempt on purpose. */
-  private static boolean isFence(byte[] stored) {
-    return Promise.isOne(stored) && Promise.decode(stored).kind() == Promise.Kind.FENCE;
+  /** Fences and votes share the table of the records, and outlive all attempts on purpose. */
+  private static boolean isPermanent(byte[] stored) {
+    return Promise.isOne(stored)
+        && List.of(Promise.Kind.FENCE, Promise.Kind.VOTE).contains(Promise.decode(stored).kind());
   }
 }

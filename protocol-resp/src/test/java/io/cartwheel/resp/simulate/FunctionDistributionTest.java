@@ -37,6 +37,9 @@ class FunctionDistributionTest {
     }
     nodes.forEach(SimulatedNode::start);
     assertTrue(time.runUntil(() -> nodes.stream().allMatch(SimulatedNode::reachesAll), 10_000));
+    assertTrue(
+        time.runUntil(
+            () -> nodes.stream().noneMatch(node -> node.admin().upgrade().isFounding()), 10_000));
   }
 
   @AfterEach
