@@ -85,13 +85,18 @@ public final class Queries {
 
   /**
    * The queries of a group share a read-check, so their keys must have the same quorums. An {@link
-   * ExactReadCheck} of several keys would wait until none is written.
+   * ExactReadCheck} of several keys would wait until none is written; probes need none.
    */
   private boolean widens(Pending next, Pending first) {
     return next.route == Route.COORDINATOR
         && first.route == Route.COORDINATOR
-        && !shard.ring().keyspaces().isStrict(first.entries().getFirst())
+        && ((isProbe(first) && isProbe(next))
+            || !shard.ring().keyspaces().isStrict(first.entries().getFirst()))
         && shard.ring().keyspaces().areAlike(first.entries(), next.entries());
+  }
+
+  private static boolean isProbe(Pending request) {
+    return request.requester().update().traits().has(Trait.PROBE);
   }
 
   /** A peer forwards a client's query. A duplicate is executed again, unless it is a probe. */

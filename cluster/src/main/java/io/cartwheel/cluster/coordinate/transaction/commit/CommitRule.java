@@ -4,6 +4,7 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.PeerHealth;
 import io.cartwheel.cluster.shard.Ring;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
 /** What makes a record a committed one. */
@@ -20,12 +21,16 @@ public enum CommitRule {
   TWO_COPIES;
 
   /** The rule for a record of strict keys that their keyspaces do not sync. */
-  public static CommitRule againstPowerLoss(Ring ring, List<NodeName> witnesses) {
+  public static CommitRule againstPowerLoss(
+      Ring ring, List<NodeName> witnesses, Predicate<NodeName> isLate) {
     PeerHealth health = ring.health();
     int prompt = 0;
     for (NodeName witness : witnesses) {
       prompt +=
-          health.isReachable(witness) && !health.isLagging(witness) && !health.isImpaired(witness)
+          health.isReachable(witness)
+                  && !health.isLagging(witness)
+                  && !health.isImpaired(witness)
+                  && !isLate.test(witness)
               ? 1
               : 0;
     }

@@ -119,7 +119,11 @@ final class AttemptCommit implements RecordSender.Listener, RecordDelivery.Liste
         isSynced && builder.hasSlicedShare() && !(attempt.isStrict() && areLocksSynced(replicas));
     CommitRule rule = toDisk ? CommitRule.SYNCED_COPY : CommitRule.ONE_COPY;
     if (!toDisk && RecordStorage.changesReplicatedStrictKey(keys)) {
-      rule = CommitRule.againstPowerLoss(shard.ring(), attempt.witnesses());
+      rule =
+          CommitRule.againstPowerLoss(
+              shard.ring(),
+              attempt.witnesses(),
+              witness -> executor.pace().wasJustLate(witness, shard.time().machineNanos()));
     }
     propose(
         built,

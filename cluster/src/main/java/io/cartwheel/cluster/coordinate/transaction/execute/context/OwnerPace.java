@@ -19,6 +19,9 @@ public final class OwnerPace {
   /** Such an owner then delays other owners' keys only once in this time. */
   private static final long AVOIDANCE_NANOS = 2_000_000_000;
 
+  /** Long enough for the attempt of that round to reach its commit. */
+  private static final long JUST_NANOS = 50_000_000;
+
   private record Lateness(int rounds, long latestNanos) {}
 
   /** The owners that were late in their latest round. Never iterated over. */
@@ -46,6 +49,12 @@ public final class OwnerPace {
     Lateness before = late.get(owner);
     int rounds = before == null ? 1 : Math.min(LATE_ROUNDS, before.rounds + 1);
     late.put(owner, new Lateness(rounds, nowNanos));
+  }
+
+  /** Whether a round has just gone on without this owner. */
+  public boolean wasJustLate(NodeName owner, long nowNanos) {
+    Lateness known = late.get(owner);
+    return known != null && nowNanos - known.latestNanos < JUST_NANOS;
   }
 
   public boolean isAnyAlwaysLate(Set<NodeName> owners, long nowNanos) {
