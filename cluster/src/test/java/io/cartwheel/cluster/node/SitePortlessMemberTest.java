@@ -26,6 +26,8 @@ class SitePortlessMemberTest extends TwoSites {
   private void restart(Machine machine, boolean hasPort) {
     String name = east.siteName;
     machine.kill();
+    // Its peers keep its last report until they find it unreachable.
+    east.time.advanceMillis(2_000);
     east.siteName = hasPort ? name : null;
     machine.start();
     east.siteName = name;

@@ -254,6 +254,14 @@ final class Run implements Disks {
     faults.skewClocks();
     machines.subList(0, plan.nodes()).forEach(Machine::start);
     await(ring::allSeeEachOther, "formation");
+    if (plan.gateways() > 0) {
+      // Until the founders have their votes, strict keys need all of them.
+      await(
+          () ->
+              machines.subList(0, plan.nodes()).stream()
+                  .noneMatch(one -> NodeProbe.keyspaceChange(one.node).isFounding()),
+          "votes");
+    }
     ring.observeAll();
     gateways.forEach(Gateway::start);
     awaitLeases();

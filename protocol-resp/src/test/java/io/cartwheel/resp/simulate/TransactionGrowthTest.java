@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -36,6 +37,14 @@ class TransactionGrowthTest {
 
   Simulation start(int nodes, Consistency level) {
     return Simulation.startSteady(nodes, 1, level, directory);
+  }
+
+  /** At version 8, linearizable keys are locked one by one, before they are read. */
+  private Simulation startLockingFirst() {
+    Simulation old = Simulation.prepare(new Setup(1, 3, 1, Set.of(), true), directory);
+    old.nodes.forEach(node -> node.build = Simulation.PREVIOUS_BUILD);
+    old.startSteadyAt(Consistency.LINEARIZABLE);
+    return old;
   }
 
   @AfterEach
@@ -128,7 +137,7 @@ class TransactionGrowthTest {
   /** Its keys wait for their turn for longer than any request may wait for an answer. */
   @Test
   void transactionThatLocksForLong_getsNoErrorFromAHealthyCluster() {
-    simulation = start(3, Consistency.LINEARIZABLE);
+    simulation = startLockingFirst();
     simulation.query("RPUSH", "posts", numbers(0, 10_000));
     VirtualNetwork.Passage far = new VirtualNetwork.Passage(List.of(50_000_000L), false);
     simulation.network.setWeather((from, to, message, drawnNanos) -> far);
