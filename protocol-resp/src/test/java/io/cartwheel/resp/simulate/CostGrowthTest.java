@@ -203,7 +203,7 @@ class CostGrowthTest {
   private static Map<Count, Long> measure(GrowthRig rig, GrowthTrial trial, int size) {
     GrowthCase subject = trial.subject();
     boolean warmsUp = !subject.destroys() && !(subject.isLinear() && size == trial.largeSize());
-    return rig.measure(trial, warmsUp ? 1 : 0, trial.mayBeLinear() ? 1 : 3);
+    return rig.measure(trial, warmsUp ? 1 : 0, trial.mayBeLinear() ? 1 : 5);
   }
 
   private static List<String> violations(
