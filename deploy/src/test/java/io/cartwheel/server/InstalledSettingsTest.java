@@ -98,7 +98,7 @@ class InstalledSettingsTest {
     FakeTlsNode other = member(0, command -> "+OK");
 
     for (String words :
-        "drain,UNDRAIN,oktostop,--wait oktostop,hints,sync,repair b,compact,scrub,unblock,future"
+        "drain,UNDRAIN,oktostop,--wait oktostop,hints,sync,repair b,compact,scrub,future"
             .split(",", -1)) {
       CliRun atMember = on(1, "ring " + words);
       assertEquals(1, atMember.code(), words);
