@@ -25,6 +25,9 @@ public final class FunctionStore {
     void apply(Map<String, Library> libraries) throws ReplyException;
   }
 
+  private static final Reply NO_ROOM =
+      Reply.err("the system database has no room for this code; no library was changed");
+
   private final SystemDatabase system;
   private volatile StoredLibraries latest = StoredLibraries.NONE;
 
@@ -78,7 +81,11 @@ public final class FunctionStore {
             return List.of();
           }
         },
-        result -> done.accept(Failures.orReply(result, contents -> reply.get())));
+        result ->
+            done.accept(
+                result.failure() instanceof Failure.TooLarge
+                    ? NO_ROOM
+                    : Failures.orReply(result, contents -> reply.get())));
   }
 
   private static List<Change> changesOf(Edit edit, StoredLibraries stored) throws ReplyException {
