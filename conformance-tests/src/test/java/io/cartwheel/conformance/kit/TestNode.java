@@ -22,7 +22,7 @@ public final class TestNode {
   /** From the port for all clients to that for clients of Redis Cluster. */
   public static final int CLUSTER_PORT_OFFSET = 1_000;
 
-  private static final int TLS_PORT_OFFSET = 4_000;
+  public static final int TLS_PORT_OFFSET = 4_000;
 
   /** Nodes inherit this from the tests, which {@code deploy/bin/test} starts with it if it can. */
   private static final String LARGE_PAGES = "-XX:+UseTransparentHugePages";

@@ -54,6 +54,7 @@ record ExcessiveCommand(String limit, String error, Supplier<String[]> words) {
             "RESTORE, expanded",
             "may expand to",
             () -> words("RESTORE", "k", 0, listOfCompressedItems())),
+        of("RESTORE, elements", "4194304 elements", () -> words("RESTORE", "k", 0, longList())),
         of("RESTORE, intset", "1048576 entries", () -> words("RESTORE", "k", 0, longIntset())));
   }
 
@@ -75,6 +76,13 @@ record ExcessiveCommand(String limit, String error, Supplier<String[]> words) {
             "JSON path",
             "path is longer",
             () -> words("JSON.GET", DOCUMENT_KEY, "$." + "a".repeat(70_000))),
+        path("JSON filters", "4 nested filters", "$" + "[?@".repeat(5) + "]".repeat(5)),
+        path(
+            "JSON conditions",
+            "32 nested conditions",
+            "$[?" + "(".repeat(33) + "@" + ")".repeat(33) + "]"),
+        path("JSON regular expression", "1024 characters", "$[?@=~'(a{100}){11}']"),
+        of("JSON items", "selects more than", () -> words("JSON.RESP", DOCUMENT_KEY)),
         of("JSON matches", "selects more than", () -> words("JSON.GET", DOCUMENT_KEY, "$[*]")),
         of(
             "JSON reply",
@@ -140,6 +148,14 @@ record ExcessiveCommand(String limit, String error, Supplier<String[]> words) {
             "excessive nesting",
             "local t = {} for i = 1, 130 do t = {t} end return cjson.encode(t)"),
         script(
+            "tables in a reply",
+            "128 nested tables",
+            "local t = {} for i = 1, 130 do t = {t} end return t"),
+        script(
+            "tables in MessagePack",
+            "128 nested tables",
+            "return #cmsgpack.unpack(string.rep('\\145', 130) .. '\\1')"),
+        script(
             "pending choices",
             "200 choices",
             "return string.find(string.rep('a', 300), string.rep('a?', 300))"),
@@ -149,6 +165,13 @@ record ExcessiveCommand(String limit, String error, Supplier<String[]> words) {
             "max-value-size",
             "return redis.call('SET', 'k', string.rep('v', 2^24 + 1))"),
         library("code of a library", "bytes of source", "--" + "x".repeat(256 << 10)),
+        library(
+            "descriptions of a library",
+            "names and descriptions",
+            """
+            local s = 'd' for i = 1, 18 do s = s .. s end
+            redis.register_function{function_name = 'f', callback = function() end, description = s}\
+            """),
         library("instructions of a library", "FUNCTION LOAD timeout", "while true do end"),
         library(
             "values of a library",
@@ -158,6 +181,10 @@ record ExcessiveCommand(String limit, String error, Supplier<String[]> words) {
 
   private static ExcessiveCommand of(String limit, String error, Supplier<String[]> words) {
     return new ExcessiveCommand(limit, error, words);
+  }
+
+  private static ExcessiveCommand path(String limit, String error, String path) {
+    return of(limit, error, () -> words("JSON.GET", DOCUMENT_KEY, path));
   }
 
   private static ExcessiveCommand script(String limit, String error, String source) {
@@ -200,6 +227,16 @@ record ExcessiveCommand(String limit, String error, Supplier<String[]> words) {
       for (int i = 0; i < repeats; i++) {
         body.put((byte) 0xe0).put((byte) 0xff).put((byte) 0);
       }
+    }
+    return sealed(body);
+  }
+
+  private static String longList() {
+    int items = 4 * MIB + 1;
+    ByteBuffer body = ByteBuffer.allocate(6 + 2 * items);
+    putLength(body.put((byte) 1), items);
+    for (int item = 0; item < items; item++) {
+      body.put((byte) 1).put((byte) 'v');
     }
     return sealed(body);
   }

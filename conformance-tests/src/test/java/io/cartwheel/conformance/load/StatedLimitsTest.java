@@ -5,26 +5,18 @@ import static io.cartwheel.conformance.load.ExcessiveCommand.numbered;
 import static io.cartwheel.conformance.load.ExcessiveCommand.words;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.conformance.kit.Await;
 import io.cartwheel.conformance.kit.RawClient;
 import io.cartwheel.conformance.kit.TestCluster;
-import io.cartwheel.conformance.kit.TestNode;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.Socket;
-import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -32,101 +24,31 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Passes the limits of {@code limits.md} at a gateway and a member with the smallest heap that the
- * manual advises. Each refusal must be prompt and say why, while a {@link Bystander} is served.
+ * Passes the limits of {@code limits.md} on what one command or connection may ask for. Each
+ * refusal must be prompt and say why.
  */
 @Tag("long")
 @Tag("load")
-class StatedLimitsTest {
-  /** A script's five seconds of processor time, on a busy machine. */
-  private static final int PROMPT_MILLIS = 30_000;
-
+class StatedLimitsTest extends LimitsFixture {
   private static final int MAX_CLIENTS = 10_000;
 
   /** So many clients connect at once; the bystander takes its turn behind them. */
   private static final int ARRIVALS = 500;
 
-  private static TestCluster cluster;
-  private static TestNode member;
-  private static TestNode gateway;
-
-  private final List<AutoCloseable> open = new ArrayList<>();
-  private Bystander bystander;
-  private RawClient client;
-
   @BeforeAll
   static void start() throws IOException {
     // With the default one, these are all the keyspaces that a cluster may have.
-    cluster =
+    start(
         TestCluster.prepare(
             1,
             IntStream.range(1, 256)
                 .mapToObj("cartwheel.keyspaces.\"eventual%d:\".consistency=eventual"::formatted)
-                .toArray(String[]::new));
-    member = cluster.node(0);
-    gateway = Topology.GATEWAYS.start(cluster, 512).getFirst();
+                .toArray(String[]::new)));
     String field = "a".repeat(ExcessiveCommand.LONG_FIELD_BYTES);
     String numbers = "[" + "0,".repeat(299_999) + "0]";
     assertEquals(":1", gateway.ask("HSET", ExcessiveCommand.LONG_FIELD_KEY, field, "v"));
     assertEquals("+OK", gateway.ask("SET", ExcessiveCommand.TEXT_KEY, "t".repeat(3_000)));
     assertEquals("+OK", gateway.ask("JSON.SET", ExcessiveCommand.DOCUMENT_KEY, "$", numbers));
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
-  }
-
-  @BeforeEach
-  void connect() throws IOException {
-    bystander = Bystander.at(gateway.port());
-    client = connectTo(gateway);
-  }
-
-  @AfterEach
-  void othersWereServed() throws Exception {
-    try {
-      bystander.assertServed();
-    } finally {
-      for (AutoCloseable one : open) {
-        one.close();
-      }
-    }
-    cluster.nodes().forEach(node -> assertFalse(node.hasEndedByItself(), node::log));
-    Await.until("the clients' leave", 60_000, () -> figure("connected_clients") == 1);
-  }
-
-  private RawClient connectTo(TestNode node) throws IOException {
-    RawClient another = new RawClient(node.port(), PROMPT_MILLIS);
-    open.add(another);
-    return another;
-  }
-
-  private static long figure(String name) {
-    return Long.parseLong(gateway.ask("INFO").replaceFirst("(?s).*\\b" + name + ":(\\d+).*", "$1"));
-  }
-
-  private static void assertRefused(String part, String reply) {
-    String shown = reply.substring(0, Math.min(reply.length(), 300));
-    assertTrue(reply.startsWith("-") && reply.contains(part), shown);
-  }
-
-  /** Sends numbered commands until one is refused, and returns its error. */
-  private static String firstError(RawClient to, int most, IntFunction<String[]> command)
-      throws IOException {
-    for (int i = 0; i < most; i++) {
-      String reply = to.call(command.apply(i));
-      if (reply.startsWith("-")) {
-        return reply;
-      }
-    }
-    throw new AssertionError(most + " commands were accepted");
-  }
-
-  private void set(String setting, String value) throws IOException {
-    String before = RawClient.elements(client.call("CONFIG", "GET", setting)).getLast();
-    assertEquals("+OK", client.ask("CONFIG", "SET", setting, value));
-    open.add(() -> gateway.ask("CONFIG", "SET", setting, RawClient.text(before)));
   }
 
   static Stream<ExcessiveCommand> commands() {
@@ -173,7 +95,9 @@ class StatedLimitsTest {
             words("CLIENT", "SETNAME", name),
             words("HELLO", 2, "SETNAME", name),
             words("CLIENT", "SETINFO", "LIB-NAME", name),
-            words("CLIENT", "TRACKING", "ON", "BCAST", "PREFIX", name))) {
+            words("CLIENT", "TRACKING", "ON", "BCAST", "PREFIX", name),
+            words("SSUBSCRIBE", name),
+            words("BLPOP", numbered("k", 16_000), 0))) {
       assertRefused("half of clients.max-memory", client.call(command));
     }
     assertEquals("+OK", client.ask("CLIENT", "SETNAME", "short"));
@@ -233,12 +157,14 @@ class StatedLimitsTest {
   void unreadReplies() throws IOException {
     set("clients.stall-timeout", "2s");
     assertEquals("+OK", client.ask("SET", "page", "v".repeat(MIB)));
+    int logged = gateway.log().length();
 
     for (int i = 0; i < 100; i++) {
       client.send("GET", "page");
     }
 
-    Await.until("the disconnect", PROMPT_MILLIS, () -> gateway.log().contains("does not read"));
+    Await.until(
+        "the disconnect", PROMPT_MILLIS, () -> gateway.log().indexOf("does not read", logged) >= 0);
     assertTrue(client.isClosedByServer());
   }
 
@@ -326,13 +252,5 @@ class StatedLimitsTest {
     Socket socket = connectToHttp();
     socket.getOutputStream().write(request.getBytes(ISO_8859_1));
     return new String(socket.getInputStream().readNBytes(12), ISO_8859_1).substring(9);
-  }
-
-  private Socket connectToHttp() throws IOException {
-    int port = URI.create("http://" + member.httpAddress()).getPort();
-    Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
-    open.add(socket);
-    socket.setSoTimeout(PROMPT_MILLIS);
-    return socket;
   }
 }
