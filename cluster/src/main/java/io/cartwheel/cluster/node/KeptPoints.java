@@ -43,12 +43,12 @@ final class KeptPoints {
     return TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos());
   }
 
-  /** From any thread. */
+  /** The kept points; callable from any thread. */
   List<RecoveryPoint> list() {
     return all.stream().map(Kept::point).toList();
   }
 
-  /** Of the latest point; -1 if there is none. From any thread. */
+  /** The age of the latest point, or -1 if there is none; callable from any thread. */
   long ageMillis() {
     List<Kept> seen = all;
     return seen.isEmpty() ? -1 : nowMillis() - seen.getLast().takenMillis;

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * delay cancels the attempt. On the first shard's loop.
  */
 final class PointRound {
-  /** For the steps during which no write is held. A flush can take seconds. */
+  /** The timeout of the steps during which no write is held. A flush can take seconds. */
   static final int PATIENCE_MILLIS = 20_000;
 
   private final Shard shard;

@@ -50,7 +50,7 @@ public interface TransactionStorage {
    */
   void stageChunk(byte[] name, byte @Nullable [] value);
 
-  /** From any thread. */
+  /** The shard's early merges; callable from any thread. */
   EarlyMerges earlyMerges();
 
   /** From any thread. */

@@ -15,7 +15,7 @@ import java.util.List;
  */
 public record ClusterPoint(
     long id, Instant time, long pauseMillis, List<String> participants, List<String> dispensable) {
-  /** From the reply to SNAPSHOT POINT or POINTS. */
+  /** The points in a reply to SNAPSHOT POINT or POINTS. */
   static List<ClusterPoint> parse(Reply reply) throws IOException {
     return Replies.pairs(Replies.text(reply)).stream()
         .filter(line -> line.containsKey("id"))

@@ -58,7 +58,7 @@ final class Compatibility {
     this.warnings = warnings;
   }
 
-  /** For one use. */
+  /** Checks the source server; call it once for each instance. */
   void check(ServerUrl url) throws InterruptedIOException {
     try (RedisConnection source = RedisConnection.open(url);
         RedisConnection cluster = RedisConnection.open(host.self().get())) {

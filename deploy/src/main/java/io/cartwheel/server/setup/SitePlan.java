@@ -40,7 +40,7 @@ public record SitePlan(Map<String, String> shared, int portOffset, CaBundle auth
         CaBundle.parse(""));
   }
 
-  /** From the first member's folder that has a site port. */
+  /** The site's settings, read from the first member's folder that has a site port. */
   static Optional<SitePlan> inFolders(Path root, ClusterPlan plan) throws IOException {
     for (PlannedNode member : plan.members()) {
       Path file = root.resolve(member.folder()).resolve(member.role().settingsFile);

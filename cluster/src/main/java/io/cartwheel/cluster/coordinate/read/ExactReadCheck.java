@@ -69,7 +69,7 @@ final class ExactReadCheck {
     answers = told;
   }
 
-  /** For copies that lack nothing of what a quorum has answered in this round. */
+  /** Whether this node's copies, repaired up to this round's answers, show whole transactions. */
   boolean areWhole() {
     boolean areUnchanged = true;
     for (int k = 0; k < unlocked.length; k++) {

@@ -21,7 +21,7 @@ public final class AwaitedNodes {
     byWaiter.remove(waiter);
   }
 
-  /** In order of their names. */
+  /** The awaited nodes, in order of their names. */
   public synchronized Set<NodeName> all() {
     Set<NodeName> all = new TreeSet<>();
     byWaiter.values().forEach(all::addAll);
