@@ -1,6 +1,7 @@
 package io.cartwheel.server;
 
 import io.cartwheel.cluster.ring.ClusterLimits;
+import io.cartwheel.cluster.ring.Defaults;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
@@ -33,6 +34,7 @@ final class NodeConfig implements ServerConfig {
   private final Settings settings;
   private final NodeSecurity security;
   private final Supplier<Keyspaces> keyspaces;
+  private final Supplier<Defaults> defaults;
   private final @Nullable Path file;
   private final int clientLimit;
   private final Map<String, String> changed = new TreeMap<>();
@@ -62,13 +64,16 @@ final class NodeConfig implements ServerConfig {
    * @param file where CONFIG REWRITE writes; null if the settings come from no file
    * @param clientLimit the most clients that the limit on open files allows
    * @param keyspaces the cluster's, which RING KEYSPACE changes
+   * @param defaults the cluster's, which a new member learns only with its ring
    */
   NodeConfig(
       Settings settings,
       @Nullable Path file,
       int clientLimit,
       NodeSecurity security,
-      Supplier<Keyspaces> keyspaces) {
+      Supplier<Keyspaces> keyspaces,
+      Supplier<Defaults> defaults) {
+    this.defaults = defaults;
     this.keyspaces = keyspaces;
     this.security = security;
     this.clientLimit = clientLimit;
@@ -93,6 +98,7 @@ final class NodeConfig implements ServerConfig {
   public synchronized Map<String, String> all() {
     Keyspaces present = keyspaces.get();
     Map<String, String> all = new TreeMap<>(settings.shown(present));
+    Settings.SCOPES.forEach(name -> all.put(name, settings.scope(name, defaults.get())));
     all.putAll(ConfigNames.BY_NATURE);
     all.put("appendfsync", appendFsync(present));
     all.put("bind", all.getOrDefault("resp.bind", "").replace(',', ' '));
@@ -301,12 +307,12 @@ final class NodeConfig implements ServerConfig {
 
   @Override
   public boolean isPubSubClusterWide() {
-    return settings.text("resp.pubsub-scope").equals("cluster");
+    return settings.scope(Settings.PUBSUB_SCOPE, defaults.get()).equals("cluster");
   }
 
   @Override
   public boolean isClientListClusterWide() {
-    return settings.text("resp.client-list-scope").equals("cluster");
+    return settings.scope(Settings.CLIENT_LIST_SCOPE, defaults.get()).equals("cluster");
   }
 
   @Override
@@ -392,6 +398,11 @@ final class NodeConfig implements ServerConfig {
   @Override
   public boolean hasUnsavedSecret() {
     return security.savedSecret().isUnsaved();
+  }
+
+  @Override
+  public boolean acceptsPeersWithoutSecret() {
+    return security.settings().secrets().contains("");
   }
 
   @Override

@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -67,6 +68,7 @@ final class NodeSecurity implements AutoCloseable {
   private volatile State state;
   private volatile @Nullable String reloadProblem;
   private Peers peers = security -> null;
+  private BooleanSupplier dropsEmptySecret = () -> false;
   private Consumer<PeerSecurity> lockOut = security -> {};
 
   /** For settings that come from no file. */
@@ -164,6 +166,11 @@ final class NodeSecurity implements AutoCloseable {
     return savedSecret;
   }
 
+  /** Under this condition, a first secret leaves no time in which peers need none. */
+  synchronized void dropEmptySecretIf(BooleanSupplier condition) {
+    dropsEmptySecret = condition;
+  }
+
   SecuritySettings settings() {
     return state.settings;
   }
@@ -209,6 +216,11 @@ final class NodeSecurity implements AutoCloseable {
    */
   synchronized @Nullable String change(Map<String, String> values, boolean locksOut) {
     SecuritySettings next = state.settings.with(values);
+    if (!values.containsKey(SecuritySettings.OLD_SECRET)
+        && values.containsKey(SecuritySettings.SECRET)
+        && dropsEmptySecret.getAsBoolean()) {
+      next = next.with(Map.of(SecuritySettings.OLD_SECRET, ""));
+    }
     String problem = values.containsKey(SecuritySettings.SECRET) ? next.weakSecret() : null;
     if (problem != null) {
       return problem;

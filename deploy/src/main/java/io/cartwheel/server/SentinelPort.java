@@ -1,5 +1,6 @@
 package io.cartwheel.server;
 
+import io.cartwheel.cluster.ring.Defaults;
 import io.cartwheel.cluster.transport.loop.NettyLoops;
 import io.cartwheel.resp.acl.Users;
 import io.cartwheel.resp.sentinel.SentinelServer;
@@ -84,7 +85,7 @@ final class SentinelPort {
         new SentinelServer(
             node,
             new NodeConfig(
-                own, null, FileBudget.sentinelClients(files.limit()), security, own::keyspaces),
+                own, null, FileBudget.sentinelClients(files.limit()), security, own::keyspaces, () -> Defaults.SAFE),
             new SentinelSettings(
                 settings.text("sentinel.master-name"),
                 announce,

@@ -36,7 +36,7 @@ class CommandOutputTest extends GatewayFixture {
       hotkeys         => ^KEY +DB +READS +WRITES\\nhits +0 +0 +\\d+\\n
       partitions      => ^partition +slots +epoch +holder +owners +unreachable\\n0 +0-2047 +\\d+ +a +a\\n
       where hits      => ^slot=\\d+ partition=\\d .* owners=a\\(up\\) .* keyspace=default
-      policy hits     => ^keyspace=default .*fsync=everysec
+      policy hits     => ^keyspace=default .*fsync=always
       explain cart    => ^type=string hidden-types= versions=2\\ndot +time +is +bytes\\n(\\S+ +\\S+Z +value +1\\n){2}$
       conflicts       => ^KEY\\ncart\\n$
       transfers       => ^partitions-to-move=0 nodes-to-leave=0\\n$

@@ -139,7 +139,7 @@ class ConfigCommandTest {
 
   @Test
   void keyspaces_areThoseOfTheCluster_notOfTheFile() throws IOException {
-    assertEquals("+OK", connection.line("CONFIG SET appendfsync EverySec"));
+    assertEquals("+OK", connection.line("CONFIG SET appendfsync Always"));
     try (Connection member = node.connectWhenServing()) {
       assertEquals("+OK", member.line("RING KEYSPACE SET default FSYNC always DURABLE-REPLICAS 1"));
       assertEquals("+OK", member.line("RING KEYSPACE SET wide: N 5"));

@@ -116,7 +116,9 @@ class DoctorFindingsTest extends GatewayFixture {
     await(() -> ask(old, "RING JOIN fresh"), "^OK");
     assertEquals("OK", ask(old, "RING COMMIT"));
     await(() -> ask(fresh, "INFO ring"), "(?s)members:2.*seed_nodes:old");
-    assertFalse(doctor(serving(fresh), "members").contains("seeds"));
+    String findings = doctor(serving(fresh), "members");
+    assertFinds("old has no other member among its seeds", findings);
+    assertFalse(findings.contains("at the seeds"), findings);
 
     await(() -> ask(old, "RING LEAVE old"), "^OK");
     await(() -> ask(old, "RING COMMIT"), "^OK");

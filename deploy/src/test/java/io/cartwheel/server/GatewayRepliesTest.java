@@ -110,10 +110,10 @@ class GatewayRepliesTest extends GatewayFixture {
   }
 
   @Test
-  void openGateway_isReported_untilItHasAPassword_whichStaysItsOwn() throws Exception {
-    OneNode member = member("requirepass=admin");
-    OneNode gateway = gateway(member);
-    assertFinds("gateway shop-\\S+ needs no password", findings(member, "admin"));
+  void gatewaysPassword_staysItsOwn() throws Exception {
+    OneNode member = member("requirepass=admin", "cluster.secret=shared");
+    OneNode gateway = gateway(member, "cluster.secret=shared");
+    assertEquals("", findings(member, "admin"));
 
     try (OneNode.Connection client = gateway.connect()) {
       assertEquals("+OK", client.line("AUTH admin"));

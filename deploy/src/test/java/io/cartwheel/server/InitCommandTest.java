@@ -155,7 +155,11 @@ class InitCommandTest {
     assertEquals(2L << 30, keyspaces.at(Database.ALL, odd).options().maxSizeBytes());
     assertEquals(Consistency.LINEARIZABLE, keyspaces.at(0, "lock:").consistency());
     assertEquals(Consistency.EVENTUAL, keyspaces.at(0, "").consistency());
-    keyspaces.all().forEach(one -> assertEquals(Keyspace.Conflicts.NEWEST, one.conflicts()));
+    for (Keyspace one : keyspaces.all()) {
+      assertEquals(
+          one.isLinearizable() ? Keyspace.Conflicts.NEWEST : Keyspace.Conflicts.TOKENS,
+          one.conflicts());
+    }
   }
 
   @ParameterizedTest
@@ -178,7 +182,7 @@ class InitCommandTest {
     for (String prefix : prefixes) {
       Keyspace keyspace = keyspaces.at(0, prefix);
       assertEquals(Consistency.EVENTUAL, keyspace.consistency(), prefix);
-      assertEquals(Keyspace.Conflicts.NEWEST, keyspace.conflicts(), prefix);
+      assertEquals(Keyspace.Conflicts.TOKENS, keyspace.conflicts(), prefix);
       assertEquals(Keyspace.Fsync.EVERYSEC, keyspace.fsync(), prefix);
       assertFalse(keyspace.isCache(), prefix);
     }
@@ -198,7 +202,7 @@ class InitCommandTest {
   }
 
   @Test
-  void eventualKeyspace_thatIsAddedByHand_showsNoSiblings() throws Exception {
+  void eventualKeyspace_thatIsAddedByHand_showsNoSiblingsOfPlainWrites() throws Exception {
     init(MEMBERS).text();
     Map<String, String> texts = texts("127.0.0.1/cartwheel.conf");
 
@@ -206,7 +210,34 @@ class InitCommandTest {
 
     Keyspace added = new Settings(texts).keyspaces().at(0, "page");
     assertEquals(Consistency.EVENTUAL, added.consistency());
-    assertEquals(Keyspace.Conflicts.NEWEST, added.conflicts());
+    assertEquals(Keyspace.Conflicts.TOKENS, added.conflicts());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'', ALWAYS", "--fsync everysec, EVERYSEC"})
+  void fsync_holdsForAllButCachesAndEventualPrefixes_alsoAtAnAddedMember(
+      String option, Keyspace.Fsync fsync) throws Exception {
+    init((MEMBERS + " --cache page:=2gb --eventual seen: " + option).strip()).text();
+    init("--add --members 127.0.0.4").text();
+
+    Keyspaces keyspaces = settings("127.0.0.4/cartwheel.conf").keyspaces();
+    assertEquals(fsync, keyspaces.at(0, "").fsync());
+    assertEquals(Keyspace.Fsync.EVERYSEC, keyspaces.at(0, "page:").fsync());
+    assertEquals(Keyspace.Fsync.EVERYSEC, keyspaces.at(0, "seen:").fsync());
+  }
+
+  @Test
+  void planOfAnEarlierRelease_givesAnAddedMemberTheKeyspacesOfTheOthers() throws Exception {
+    init(MEMBERS).text();
+    Path plan = out.resolve("cluster.conf");
+    Files.writeString(plan, Files.readString(plan).replace("fsync = \"always\"\n", ""));
+
+    init("--add --members 127.0.0.4").text();
+
+    Keyspace old =
+        settings("127.0.0.4/cartwheel.conf").fileKeyspaces().withEventualDefaults().at(0, "");
+    assertEquals(Keyspace.Conflicts.NEWEST, old.conflicts());
+    assertEquals(Keyspace.Fsync.EVERYSEC, old.fsync());
   }
 
   @Test

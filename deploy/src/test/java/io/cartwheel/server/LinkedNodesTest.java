@@ -40,7 +40,7 @@ class LinkedNodesTest extends BackupFixture {
     settings.put("site.port", "" + (port + SITE_OFFSET));
     settings.put("site.name", name);
     settings.put("node.name", name);
-    settings.put("keyspaces.default.conflicts", "newest");
+    settings.putIfAbsent("keyspaces.default.consistency", "eventual");
     return new OneNode(temporary.resolve(name), settings);
   }
 

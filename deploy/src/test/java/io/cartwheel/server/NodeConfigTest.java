@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.ring.Defaults;
 import io.cartwheel.resp.acl.Passwords;
 import io.cartwheel.resp.command.EncodingLimits;
 import io.cartwheel.resp.server.control.RedactedArgs;
@@ -47,15 +48,17 @@ class NodeConfigTest {
     assertFalse(config.all().toString().contains("hunter"));
   }
 
-  @Test
-  void pubSubScope_isTheNodeAtAMember_andTheClusterAtAGateway() {
-    Map<String, String> gateway =
-        Map.of("node.role", "gateway", "cluster.seeds", "127.0.0.1:17001");
+  void scopes_areTheCluster_exceptAtAMemberOfAnEarlierReleasesCluster() {
+    Settings member = new Settings(Map.of());
+    Settings gateway =
+        new Settings(Map.of("node.role", "gateway", "cluster.seeds", "127.0.0.1:17001"));
 
-    assertFalse(config.isPubSubClusterWide());
-    assertTrue(NodeConfigs.of(new Settings(gateway)).isPubSubClusterWide());
-    assertTrue(
-        NodeConfigs.of(new Settings(Map.of("resp.pubsub-scope", "cluster"))).isPubSubClusterWide());
+    assertTrue(config.isPubSubClusterWide());
+    assertTrue(config.isClientListClusterWide());
+    Settings.SCOPES.forEach(scope -> assertEquals("node", member.scope(scope, Defaults.EVENTUAL)));
+    assertEquals("cluster", gateway.scope(Settings.PUBSUB_SCOPE, Defaults.EVENTUAL));
+    assertFalse(
+        NodeConfigs.of(new Settings(Map.of("resp.pubsub-scope", "node"))).isPubSubClusterWide());
   }
 
   @Test

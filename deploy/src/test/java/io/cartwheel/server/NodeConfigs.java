@@ -1,6 +1,7 @@
 package io.cartwheel.server;
 
 import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.ring.Defaults;
 import io.cartwheel.server.settings.Settings;
 import java.nio.file.Path;
 import org.jspecify.annotations.NullMarked;
@@ -21,6 +22,7 @@ final class NodeConfigs {
         file,
         clientLimit,
         new NodeSecurity(settings, new MetricRegistry()),
-        settings::keyspaces);
+        settings::keyspaces,
+        () -> Defaults.SAFE);
   }
 }

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.ring.Defaults;
 import io.cartwheel.cluster.transport.tls.TlsContext;
 import io.cartwheel.cluster.transport.tls.TlsMetrics;
 import io.cartwheel.server.settings.FileSettings;
@@ -185,7 +186,8 @@ class NodeSecurityTest {
     Path file = Files.writeString(directory.resolve("cartwheel.conf"), "");
     Settings settings = new Settings(Map.of("cluster.secret", "first"));
     NodeSecurity security = new NodeSecurity(settings, metrics);
-    NodeConfig config = new NodeConfig(settings, file, 100, security, settings::keyspaces);
+    NodeConfig config =
+        new NodeConfig(settings, file, 100, security, settings::keyspaces, () -> Defaults.SAFE);
 
     assertNotNull(
         config.set(Map.of("cluster.secret", "second", "tls-cluster", "yes", "timeout", "9")));

@@ -105,13 +105,19 @@ class RestoreBesideLiveKeysTest extends BackupFixture {
     for (int i = 0; i < 40; i++) {
       node.call("MSET", "{tag}" + i, "v".repeat(300_000), "key" + i, i);
     }
+    // The list's cuts vary, so other keys must ensure that there are many segments.
+    for (int i = 40; i < 200; i++) {
+      node.call("SET", "key" + i, i);
+    }
     fill(node, "RPUSH", "long", 5_000);
     run(node, "SELECT 3", "SET key7 third", "SELECT 0");
-    assertTrue(create(node).segments() > 30);
+    long segments = create(node).segments();
+    assertTrue(segments > 30, segments + " segments");
     run(node, "FLUSHALL");
 
     for (int i = 0; i < 40; i += 3) {
-      assertTrue(filesToRestore(node, "{tag}" + i, only(0)).size() <= 3);
+      Set<String> files = filesToRestore(node, "{tag}" + i, only(0));
+      assertTrue(files.size() <= 3, files::toString);
       assertEquals("300000", ask(node, "STRLEN {tag}" + i));
     }
     filesToRestore(node, "long", only());

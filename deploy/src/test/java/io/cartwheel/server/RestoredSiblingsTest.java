@@ -65,8 +65,7 @@ class RestoredSiblingsTest extends BackupFixture {
     RedisConnection node =
         connect(
             new OneNode(
-                temporary.resolve("node"),
-                Map.of("keyspaces.default.consistency", "transactional")));
+                temporary.resolve("node"), Map.of("keyspaces.default.conflicts", "newest")));
 
     restore(node, restoreOptions(Mode.EMPTY, bytes(""), only(), Set.of(Kind.KEYSPACES), false));
 
@@ -99,7 +98,7 @@ class RestoredSiblingsTest extends BackupFixture {
   void siblingsThatARaisedLevelHides_restoreAsTheNewestValue() throws IOException {
     RedisConnection node = node();
     addSiblings(node, "cart");
-    run(node, "RING KEYSPACE SET default consistency transactional");
+    run(node, "RING KEYSPACE SET default conflicts newest");
     awaitKeyspaces(node);
     create(node);
 
@@ -152,7 +151,7 @@ class RestoredSiblingsTest extends BackupFixture {
   @Test
   void moreSiblingsThanTheLimit_restore_andHiddenOnesStayHidden() throws IOException {
     RedisConnection node = node();
-    run(node, "RING KEYSPACE SET hidden conflicts newest");
+    run(node, "RING KEYSPACE SET hidden consistency eventual conflicts newest");
     awaitKeyspaces(node);
     for (int i = 0; i < 101; i++) {
       addMergedSibling(node, "shown", "v" + i);

@@ -97,7 +97,7 @@ class RotationMistakesTest extends RotationFixture {
     rotatePassword();
     ask(members.get(0), "ACL", "SETUSER", "default", "-echo");
 
-    String said = runTool("restore --overwrite", backups);
+    String said = runTool("restore --overwrite --also users", backups);
 
     assertEquals("back", ask(members.get(0), "ECHO", "back"));
     assertThrows(ErrorReplyException.class, () -> connect(members.get(0), old));

@@ -23,7 +23,12 @@ class ShrunkBackupTest extends GatewayFixture {
   }
 
   private static String idOf(String output) {
-    return output.lines().findFirst().orElseThrow().replace("backup: ", "");
+    return output
+        .lines()
+        .filter(line -> line.matches("backup: \\w+"))
+        .findFirst()
+        .orElseThrow()
+        .replace("backup: ", "");
   }
 
   @Test

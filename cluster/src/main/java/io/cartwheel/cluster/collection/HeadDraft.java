@@ -73,8 +73,7 @@ final class HeadDraft {
   }
 
   private Reading shown(Row row) {
-    return Reading.of(
-        row, keyspace.conflicts() == Keyspace.Conflicts.NEWEST, writer.execution().nowMillis());
+    return Reading.of(row, keyspace.showsNewest(row), writer.execution().nowMillis());
   }
 
   /** The values that the key shows once it has no elements. */

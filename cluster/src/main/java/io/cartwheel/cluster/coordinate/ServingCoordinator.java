@@ -214,9 +214,7 @@ public final class ServingCoordinator implements Coordinator {
       done.accept(new Result<>(null, new Failure.ReadOnly(readOnly)));
       return;
     }
-    boolean isStep =
-        SingleStep.canWrite(
-            request.entries(), request.update(), node.ring().keyspaces(), readOnly != null);
+    boolean isStep = SingleStep.canWrite(request, node.ring().keyspaces(), readOnly != null);
     if (isStep && !WriteHold.appliesTo(request)) {
       behind.write(request, done);
     } else if (!hold.tryBegin()) {

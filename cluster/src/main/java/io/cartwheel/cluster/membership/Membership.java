@@ -26,6 +26,7 @@ import io.cartwheel.cluster.transport.Network;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -126,6 +127,11 @@ public final class Membership {
   /** Decides which peers may connect. */
   public Network.Gate gate() {
     return parts.gate;
+  }
+
+  /** Admits no new node while the condition holds, which is asked on the control loop. */
+  public void keepOutPeersWhile(BooleanSupplier hasPasswordButNoSecret) {
+    parts.gate.keepOutPeersWhile(hasPasswordButNoSecret);
   }
 
   boolean isConverged() {

@@ -1,11 +1,13 @@
 package io.cartwheel.cluster.membership;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.membership.gossip.DialledAddresses;
 import io.cartwheel.cluster.membership.gossip.FoundingGuard;
 import io.cartwheel.cluster.membership.health.HeldForOthers;
 import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.Control.AskTable;
 import io.cartwheel.cluster.message.Control.Heartbeat;
+import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.transport.Network;
@@ -131,8 +133,7 @@ public final class MembershipEvents {
           Control.TellRing _,
           Control.TellRestore _ ->
           onGossip(from, message);
-      case Control.AskConfigured _ ->
-          parts.links.send(from, new Control.TellConfigured(parts.configured.get()));
+      case Control.AskConfigured _ -> onAskConfigured(from);
       case Control.TellConfigured told -> parts.configured.onTold(from, told);
       case Control.MissingPeers notice -> parts.liveness.onMissingPeers(from, notice);
       case Control.LostLocks _ -> parts.heartbeats.reports().onLostLocks(from);
@@ -166,6 +167,17 @@ public final class MembershipEvents {
     parts.gossip.onMessage(from, message);
     leaves.review();
     formIfPossible();
+  }
+
+  /** Without a ring this node does not know what its file means; the gateway asks again. */
+  private void onAskConfigured(NodeName gateway) {
+    if (parts.bootstrap.table() != null) {
+      Keyspaces configured = parts.configured.get();
+      boolean knowsTokens = Feature.TOKENS.isActiveAt(parts.versions.own().stored().active());
+      parts.links.send(
+          gateway,
+          new Control.TellConfigured(knowsTokens ? configured : configured.withoutTokens()));
+    }
   }
 
   private void onAskAddresses(NodeName from, Control.AskAddresses asked) {

@@ -1,6 +1,6 @@
 package io.cartwheel.cluster.membership;
 
-import io.cartwheel.cluster.ring.Keyspaces;
+import io.cartwheel.cluster.ring.FileKeyspaces;
 import io.cartwheel.cluster.ring.MachineIdentity;
 import io.cartwheel.cluster.ring.SharedSettings;
 import java.util.List;
@@ -17,7 +17,7 @@ public record MembershipSettings(
     List<String> seeds,
     boolean autoJoins,
     int partitions,
-    Keyspaces keyspaces,
+    FileKeyspaces keyspaces,
     int heartbeatIntervalMillis,
     int heartbeatTimeoutMillis,
     long clockToleranceMillis,

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.node;
 
+import io.cartwheel.cluster.ring.Defaults;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.KeyPolicy;
 import io.cartwheel.cluster.ring.KeyspaceChange;
@@ -49,6 +50,9 @@ public interface KeyspaceAdmin {
 
   /** The keyspaces that requests go by at this node now. */
   Keyspaces inEffect();
+
+  /** Those of the cluster; until the node has a ring, those of a new one. */
+  Defaults defaults();
 
   KeyPolicy policyOf(Key key);
 

@@ -34,6 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -273,6 +274,11 @@ public final class NettyNode implements AutoCloseable {
   /** As {@link Node#limitTransfers}. */
   public void limitTransfers(LongSupplier bytesPerSecond) {
     node.limitTransfers(bytesPerSecond);
+  }
+
+  /** As {@link Node#keepOutPeersWhile}. */
+  public void keepOutPeersWhile(BooleanSupplier hasPasswordButNoSecret) {
+    node.keepOutPeersWhile(hasPasswordButNoSecret);
   }
 
   /** As {@link Node#keepRecoveryPoints}. */

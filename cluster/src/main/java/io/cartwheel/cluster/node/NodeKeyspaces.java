@@ -5,6 +5,8 @@ import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.membership.Membership;
 import io.cartwheel.cluster.membership.gossip.MembershipView;
 import io.cartwheel.cluster.message.Control.KeyspaceReport;
+import io.cartwheel.cluster.ring.Defaults;
+import io.cartwheel.cluster.ring.FileKeyspaces;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.KeyPolicy;
 import io.cartwheel.cluster.ring.KeyspaceChange;
@@ -23,17 +25,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * {@link KeyspaceAdmin} by way of membership.
  *
- * @param configured the keyspaces of this node's configuration file
+ * @param file the keyspaces of this node's configuration file
  */
 record NodeKeyspaces(
-    Membership membership, EventLoop control, Keyspaces configured, LinkedSites sites)
+    Membership membership, EventLoop control, FileKeyspaces file, LinkedSites sites)
     implements KeyspaceAdmin {
   @Override
   public Status status() {
     MembershipView view = membership.view();
     KeyspaceChange change =
         view.table() == null
-            ? KeyspaceChange.founding(configured, DataFormat.SUPPORTED.newest())
+            ? KeyspaceChange.founding(file, DataFormat.SUPPORTED.newest())
             : view.keyspaceChange();
     List<NodeName> awaited = membership.keyspaces().awaited();
     List<MemberProgress> members = new ArrayList<>();
@@ -46,13 +48,21 @@ record NodeKeyspaces(
               : new MemberProgress(
                   member.name(), report.step(), report.partitionsLeft(), isAwaited));
     }
-    Keyspaces target = change.target(membership.configuredKeyspaces());
+    Keyspaces configured = file.under(change.defaults());
+    Keyspaces target =
+        change.target(view.table() == null ? configured : membership.configuredKeyspaces());
     return new Status(change, target, target.equals(configured), members);
   }
 
   @Override
   public Keyspaces inEffect() {
     return membership.view().keyspaces();
+  }
+
+  @Override
+  public Defaults defaults() {
+    MembershipView view = membership.view();
+    return view.table() == null ? Defaults.SAFE : view.keyspaceChange().defaults();
   }
 
   @Override

@@ -2,7 +2,7 @@ package io.cartwheel.cluster.node;
 
 import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.membership.stored.Restore;
-import io.cartwheel.cluster.ring.Keyspaces;
+import io.cartwheel.cluster.ring.FileKeyspaces;
 import io.cartwheel.cluster.ring.MachineIdentity;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
@@ -30,7 +30,7 @@ import java.util.List;
 public record NodeSettings(
     String clusterName,
     int partitions,
-    Keyspaces keyspaces,
+    FileKeyspaces keyspaces,
     Self self,
     Peering peering,
     Timeouts timeouts,
@@ -56,7 +56,7 @@ public record NodeSettings(
   public NodeSettings(
       String clusterName,
       int partitions,
-      Keyspaces keyspaces,
+      FileKeyspaces keyspaces,
       Self self,
       Peering peering,
       Timeouts timeouts,

@@ -8,6 +8,7 @@ import io.cartwheel.cluster.membership.Membership;
 import io.cartwheel.cluster.membership.gossip.MembershipView;
 import io.cartwheel.cluster.replica.salvage.LostRows;
 import io.cartwheel.cluster.ring.Consistency;
+import io.cartwheel.cluster.ring.KeyspaceOptions;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;
@@ -133,6 +134,7 @@ final class StateCheck implements NodeState {
               "disagrees with its peers on the time, and removes no expired data");
       case CLOCKS_DIFFER -> wrongClocks();
       case SITE_LAGGING -> laggingSite();
+      case SITE_DIFFERS -> differingSite();
       case PURGE_WAITING,
           HINTS_WAITING,
           REPAIR_WAITING,
@@ -259,6 +261,19 @@ final class StateCheck implements NodeState {
             .map(link -> "site " + link.site().name() + " " + link.lagMillis() / 1000 + " s behind")
             .collect(Collectors.joining(", "));
     return when(!lagging.isEmpty(), "finds " + lagging);
+  }
+
+  /** A new cluster has other defaults than an old one, so their levels can differ by no choice. */
+  private @Nullable String differingSite() {
+    return sites == null
+        ? null
+        : sites.status().differences().stream()
+            .filter(one -> one.setting().equals(KeyspaceOptions.CONSISTENCY))
+            .findFirst()
+            .map(one ->
+                "has %s keys where site %s has %s ones"
+                    .formatted(one.here(), one.site(), one.there()))
+            .orElse(null);
   }
 
   private Stream<NodeName> members() {

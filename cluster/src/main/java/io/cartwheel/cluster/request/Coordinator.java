@@ -122,7 +122,11 @@ public interface Coordinator {
    * @param ranges null for whole values. Otherwise the reading may omit values, and has only their
    *     lengths and {@linkplain Reading#slicesOf these parts}
    */
-  record GetRequest(EntryId entry, int r, @Nullable List<ByteRange> ranges) {
+  record GetRequest(EntryId entry, int r, @Nullable List<ByteRange> ranges, boolean wantsToken) {
+    public GetRequest(EntryId entry, int r, @Nullable List<ByteRange> ranges) {
+      this(entry, r, ranges, false);
+    }
+
     public GetRequest(EntryId entry, int r) {
       this(entry, r, null);
     }
@@ -162,6 +166,10 @@ public interface Coordinator {
 
     public WriteRequest<R> from(Caller client) {
       return new WriteRequest<>(entries, kind, update, past, w, firstAttemptTime, client);
+    }
+
+    public boolean hasToken() {
+      return kind == Write.Kind.CONTEXT;
     }
 
     public boolean isRetry() {

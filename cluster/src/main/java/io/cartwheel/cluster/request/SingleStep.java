@@ -25,16 +25,23 @@ public final class SingleStep {
   private SingleStep() {}
 
   /**
-   * Whether a write is a single step. Only eventual keys are written without locks.
+   * Whether a write is a single step.
    *
    * @param isAnyReadOnly whether this site may not change one of the keys. Only a transaction can
    *     refuse a request by the keys that it turns out to change
    */
   public static boolean canWrite(
-      List<? extends EntryId> keys, Update<?> update, Keyspaces keyspaces, boolean isAnyReadOnly) {
+      Coordinator.WriteRequest<?> write, Keyspaces keyspaces, boolean isAnyReadOnly) {
     return !isAnyReadOnly
-        && !keyspaces.consistencyOf(keys).isTransactional()
-        && canRun(keys, update);
+        && needsNoLocks(write.entries(), write.hasToken(), keyspaces)
+        && canRun(write.entries(), write.update());
+  }
+
+  /** Only eventual keys are written without locks, and others if their keyspace takes tokens. */
+  public static boolean needsNoLocks(
+      List<? extends EntryId> keys, boolean hasToken, Keyspaces keyspaces) {
+    return !keyspaces.consistencyOf(keys).isTransactional()
+        || (hasToken && keyspaces.takeTokens(keys));
   }
 
   /** Whether an update on these keys fits into a single step, whatever their level. */

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.ring;
 
+import io.cartwheel.cluster.version.Row;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -103,9 +104,47 @@ public record Keyspace(
     return options.maxSizeBytes() > 0;
   }
 
-  /** Whether it evicts keys or shows siblings, which no higher consistency level allows. */
+  /**
+   * Whether it evicts keys or shows the siblings of plain writes, which no higher consistency level
+   * allows.
+   */
   public boolean needsEventual() {
     return isCache() || conflicts == Conflicts.SIBLINGS;
+  }
+
+  /** Whether a plain read of this row shows only the latest of its concurrent values. */
+  public boolean showsNewest(Row row) {
+    return conflicts == Conflicts.NEWEST || (conflicts == Conflicts.TOKENS && !row.hasTokenWrite());
+  }
+
+  /** Whether commands with a token take the path of eventual keys, although these keys are not. */
+  public boolean hasSloppyTokens() {
+    return conflicts == Conflicts.TOKENS && consistency().isTransactional();
+  }
+
+  /** The settings by which such a command runs. */
+  public Keyspace forTokens() {
+    Joint sides = joint == null ? null : new Joint(joint.from.forTokens(), joint.to.forTokens());
+    return new Keyspace(
+        database,
+        prefix,
+        n,
+        r,
+        w,
+        conflicts,
+        defaultTtlMillis,
+        fsync,
+        new KeyspaceOptions(options.maxSizeBytes(), Consistency.EVENTUAL, options.flush()),
+        sides);
+  }
+
+  public Keyspace with(Conflicts other) {
+    return new Keyspace(database, prefix, n, r, w, other, defaultTtlMillis, fsync, options, joint);
+  }
+
+  public Keyspace with(Fsync other) {
+    return new Keyspace(
+        database, prefix, n, r, w, conflicts, defaultTtlMillis, other, options, joint);
   }
 
   public boolean survivesFlush() {
@@ -150,7 +189,9 @@ public record Keyspace(
         isLinearizable ? Consistency.STRICT_COPIES : n,
         isLinearizable ? Consistency.STRICT_QUORUM : r,
         isLinearizable ? Consistency.STRICT_QUORUM : w,
-        level.isTransactional() ? Conflicts.NEWEST : conflicts,
+        isLinearizable || (level.isTransactional() && conflicts == Conflicts.SIBLINGS)
+            ? Conflicts.NEWEST
+            : conflicts,
         defaultTtlMillis,
         isLinearizable ? Fsync.ALWAYS : fsync,
         options.with(Map.of(KeyspaceOptions.CONSISTENCY, level.word())),
@@ -197,7 +238,14 @@ public record Keyspace(
     /** All of them, with a token to resolve them. */
     SIBLINGS,
     /** The one with the latest hybrid time. */
-    NEWEST
+    NEWEST,
+    /** All of them if one was written with a token, else the newest; from cluster version 9 on. */
+    TOKENS;
+
+    /** The closest value that a node of cluster version 8 can read. */
+    public Conflicts withoutTokens() {
+      return this == TOKENS ? NEWEST : this;
+    }
   }
 
   /** When a write is on the disk, in Redis's words. Ordinals are stored and sent. */

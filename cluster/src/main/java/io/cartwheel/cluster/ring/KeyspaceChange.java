@@ -20,6 +20,7 @@ import java.util.function.BinaryOperator;
  * @param followsFiles whether the keyspaces come from the nodes' configuration files: no command
  *     has changed them yet
  * @param quorums of the transactional keys
+ * @param defaults the same in all changes of a cluster
  */
 public record KeyspaceChange(
     long epoch,
@@ -28,10 +29,17 @@ public record KeyspaceChange(
     Step step,
     boolean isForced,
     boolean followsFiles,
-    Quorums quorums) {
+    Quorums quorums,
+    Defaults defaults) {
 
+  /**
+   * A member without seeds founds its ring again when it has lost its disk. The defaults that it
+   * then takes must yield to those of its older cluster, whatever the epochs.
+   */
   private static final Comparator<KeyspaceChange> ORDER =
-      Comparator.comparingLong(KeyspaceChange::epoch).thenComparingLong(KeyspaceChange::id);
+      Comparator.comparing(KeyspaceChange::defaults, Comparator.reverseOrder())
+          .thenComparingLong(KeyspaceChange::epoch)
+          .thenComparingLong(KeyspaceChange::id);
 
   /** Who counts for transactional keys. Ordinals are stored and sent. */
   public enum Quorums {
@@ -72,12 +80,17 @@ public record KeyspaceChange(
    * The keyspaces of a new cluster. It has no rows to convert, so levels apply from its first
    * request on; the change is done once the owners of strict keys have their votes.
    */
-  public static KeyspaceChange founding(Keyspaces configured, int clusterVersion) {
+  public static KeyspaceChange founding(FileKeyspaces file, int clusterVersion) {
+    Defaults defaults = Defaults.ofNewCluster(clusterVersion);
+    Keyspaces first =
+        defaults == Defaults.SAFE
+            ? file.withSafeDefaults()
+            : file.withEventualDefaults().withoutTokens();
     Quorums quorums =
         Feature.STRICT_QUORUMS.isActiveAt(clusterVersion) ? Quorums.STRICT : Quorums.SLOPPY;
-    return configured.hasOptions()
-        ? new KeyspaceChange(1, configured, configured, Step.RELEASE, false, true, quorums)
-        : initial(configured);
+    return first.hasOptions()
+        ? new KeyspaceChange(1, first, first, Step.RELEASE, false, true, quorums, defaults)
+        : new KeyspaceChange(0, first, first, Step.DONE, false, true, Quorums.SLOPPY, defaults);
   }
 
   /** Whether this is the {@link #founding} change, and is not done. */
@@ -85,10 +98,11 @@ public record KeyspaceChange(
     return isUnderWay() && epoch == 1 && from.hasOptions();
   }
 
-  /** The keyspaces of files without their options, which follow as a change. */
+  /** The keyspaces of a ring that has stored none. The files' options follow as a change. */
   public static KeyspaceChange initial(Keyspaces configured) {
-    Keyspaces first = configured.withoutOptions();
-    return new KeyspaceChange(0, first, first, Step.DONE, false, true, Quorums.SLOPPY);
+    Keyspaces first = configured.withoutOptions().withoutTokens();
+    return new KeyspaceChange(
+        0, first, first, Step.DONE, false, true, Quorums.SLOPPY, Defaults.EVENTUAL);
   }
 
   /** The same for all steps of one change, and different for concurrent changes. */
@@ -184,7 +198,8 @@ public record KeyspaceChange(
           case STRICT -> quorums;
         };
     KeyspaceChange change =
-        new KeyspaceChange(epoch + 1, present, wanted, Step.PREPARE, false, isFromFiles, next);
+        new KeyspaceChange(
+            epoch + 1, present, wanted, Step.PREPARE, false, isFromFiles, next, defaults);
     boolean needsSteps =
         present.anyKey(
             wanted,
@@ -199,12 +214,13 @@ public record KeyspaceChange(
    * The same change from its first step. This one must be {@linkplain #isReplaceable replaceable}.
    */
   public KeyspaceChange restarted() {
-    return new KeyspaceChange(epoch + 1, from, to, Step.PREPARE, isForced, followsFiles, quorums);
+    return new KeyspaceChange(
+        epoch + 1, from, to, Step.PREPARE, isForced, followsFiles, quorums, defaults);
   }
 
   /** The same change at the next epoch, where it wins against concurrent ones. */
   public KeyspaceChange reissued() {
-    return new KeyspaceChange(epoch + 1, from, to, step, isForced, followsFiles, quorums);
+    return new KeyspaceChange(epoch + 1, from, to, step, isForced, followsFiles, quorums, defaults);
   }
 
   /** This change at its next step. */
@@ -223,12 +239,12 @@ public record KeyspaceChange(
   }
 
   private KeyspaceChange atStep(Step other) {
-    return new KeyspaceChange(epoch, from, to, other, isForced, followsFiles, quorums);
+    return new KeyspaceChange(epoch, from, to, other, isForced, followsFiles, quorums, defaults);
   }
 
   /** This change, going on without the members that cannot be reached. */
   public KeyspaceChange forced() {
-    return new KeyspaceChange(epoch, from, to, step, true, followsFiles, quorums);
+    return new KeyspaceChange(epoch, from, to, step, true, followsFiles, quorums, defaults);
   }
 
   /** Whether a write that was acknowledged before can be on fewer of the new owners than w. */

@@ -66,7 +66,8 @@ public final class KeyspaceEdit {
       case "n" -> n = number(name, value, 1, Keyspace.MAX_N);
       case "r" -> r = number(name, value, 1, Keyspace.MAX_N);
       case "w" -> w = number(name, value, 1, Keyspace.MAX_N);
-      case "conflicts" -> conflicts = Conflicts.valueOf(oneOf(name, value, "siblings", "newest"));
+      case "conflicts" ->
+          conflicts = Conflicts.valueOf(oneOf(name, value, "tokens", "siblings", "newest"));
       case "default-ttl" -> ttlMillis = duration(value);
       case "fsync" -> fsync = Fsync.valueOf(oneOf(name, value, "always", "everysec", "no"));
       case "durable-replicas" -> syncsOne = oneOf(name, value, "all", "1").equals("1");
@@ -116,15 +117,20 @@ public final class KeyspaceEdit {
   /**
    * Settings that are not named stay as they are for these keys, also in a new keyspace. Only a
    * level that a new keyspace would inherit gives way, to a size limit or to siblings.
+   *
+   * @param defaults the cluster's. Under the safe ones, a new cache does not sync every write, and
+   *     a change of the level keeps tokens working where it can
    */
-  public UnaryOperator<Keyspaces> asSet() {
+  public UnaryOperator<Keyspaces> asSet(Defaults defaults) {
     if (!hasSettings) {
       throw refused("no setting given; RING HELP shows the forms of RING KEYSPACE");
     }
     return keyspaces -> {
       Keyspace old = keyspaces.at(database, prefix);
       UnaryOperator<Keyspace> named =
-          keyspaces.all().contains(old) ? this::applyTo : this::applyToInherited;
+          keyspaces.all().contains(old)
+              ? one -> applyTo(one, defaults)
+              : one -> applyToInherited(one, defaults);
       Keyspace set = named.apply(old);
       String refusal = KeyspaceCheck.ofSideEffects(keyspaces, set, named);
       if (refusal != null) {
@@ -142,12 +148,24 @@ public final class KeyspaceEdit {
    * A level brings the settings that it fixes; {@link KeyspaceCheck} refuses named ones that
    * contradict it.
    */
-  private Keyspace applyTo(Keyspace old) {
-    return withSettings(old.atLevel(old.options().with(options).consistency()));
+  private Keyspace applyTo(Keyspace old, Defaults defaults) {
+    Consistency level = old.options().with(options).consistency();
+    boolean takesTokens =
+        defaults == Defaults.SAFE
+            && level != old.consistency()
+            && (old.isLinearizable() || old.conflicts() == Conflicts.SIBLINGS);
+    return withSettings((takesTokens ? old.with(Conflicts.TOKENS) : old).atLevel(level));
   }
 
-  private Keyspace applyToInherited(Keyspace inherited) {
-    Keyspace set = applyTo(inherited);
+  private Keyspace applyToInherited(Keyspace inherited, Defaults defaults) {
+    Keyspace set = applyTo(inherited, defaults);
+    if (defaults == Defaults.SAFE
+        && set.isCache()
+        && set.fsync() == Fsync.ALWAYS
+        && fsync == null
+        && syncsOne == null) {
+      set = set.with(Fsync.EVERYSEC);
+    }
     return set.needsEventual() && !options.containsKey(KeyspaceOptions.CONSISTENCY)
         ? set.atLevel(Consistency.EVENTUAL)
         : set;

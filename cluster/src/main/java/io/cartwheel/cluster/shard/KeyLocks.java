@@ -6,6 +6,7 @@ import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.message.Attempt;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.version.StoredRow;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +38,7 @@ public final class KeyLocks {
     private final Set<Waiter> waiters = new LinkedHashSet<>(2);
     private boolean isPartlyMerged;
     private boolean isBlocked;
+    private StoredRow.@Nullable Mint passingMint;
     private volatile boolean isRestored;
     private volatile @Nullable SharedSnapshot snapshot;
 
@@ -60,6 +63,20 @@ public final class KeyLocks {
 
     public void setBlocked(boolean now) {
       isBlocked = now;
+    }
+
+    /**
+     * Stamps writes that pass this lock. The row's own actor may be lent to the holder, so they get
+     * another, which only this lock remembers.
+     */
+    public StoredRow stampBeside(StoredRow own, UnaryOperator<StoredRow> writes) {
+      boolean isLatest =
+          passingMint != null
+              && own.row().context().counterOf(passingMint.actor()) == passingMint.counter();
+      StoredRow before = new StoredRow(own.row(), isLatest ? passingMint : null);
+      StoredRow after = writes.apply(before);
+      passingMint = after.mint();
+      return after == before ? own : new StoredRow(after.row(), own.mint());
     }
 
     /** Lets a holder that runs on this node read its snapshot without messages. */

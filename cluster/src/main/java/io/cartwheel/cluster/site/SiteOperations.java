@@ -122,7 +122,7 @@ final class SiteOperations implements SiteAdmin {
         .forEach(theirs -> found.addAll(compare(site, "cache", Keyspace::isCache, theirs)));
     SiteProfile profile = view.directory().profiles().get(site.id());
     if (profile != null) {
-      found.addAll(compare(site, "conflicts", Keyspace::conflicts, profile.conflicts()));
+      found.addAll(compare(site, "conflicts", SiteProfile::conflictsOf, profile.conflicts()));
       found.addAll(compare(site, "consistency", Keyspace::consistency, profile.levels()));
       found.addAll(compare(site, "flush", one -> one.options().flush(), profile.flushes()));
     }

@@ -105,4 +105,9 @@ record SiteProfile(
         .forEach(mark -> marks.put(mark.getKey(), mark.getValue()));
     return marks;
   }
+
+  /** Sites must agree on what plain writes leave, and one of cluster version 8 knows no tokens. */
+  static Keyspace.Conflicts conflictsOf(Keyspace keyspace) {
+    return keyspace.conflicts().withoutTokens();
+  }
 }

@@ -140,6 +140,11 @@ public enum Condition {
       "Site lags",
       "holding writes that another site lacks; see RING SITE STATUS",
       "RING SITE STATUS shows which, and why. Tombstones are kept until it is back or removed."),
+  SITE_DIFFERS(
+      Severity.WARNING,
+      "Sites differ",
+      "in a site whose keys have another consistency level than at a linked one",
+      "Give all sites the same keyspaces; RING SITE STATUS lists the differences."),
   PURGE_WAITING(
       Severity.WARNING,
       "Purge waits",

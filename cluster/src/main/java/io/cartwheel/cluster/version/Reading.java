@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param context what a reader has seen; the token is made from it
  * @param live the live siblings, in order of their dots; more than one if writes were concurrent
- * @param hidden the live values that the merge rule hides
+ * @param hidden the live values that the merge rule or a newer write hides. The context covers
+ *     them, so whoever hands out a token must show them
  * @param instantMillis the time at which a read of replicas has found this; 0 for any other
  *     reading, or if nothing in it expires
  * @param slices null unless values have been omitted for a read of ranges; then those of the one
@@ -97,8 +98,8 @@ public record Reading(
   /**
    * What a row shows at a time.
    *
-   * @param newest whether the keyspace shows only the latest of all siblings, nothing if that one
-   *     is dead
+   * @param newest whether the key shows only the latest of all siblings, nothing if that one is
+   *     dead
    */
   public static Reading of(Row merged, boolean newest, long nowMillis) {
     Row row = ElementSieve.withoutEmptiedHeads(merged);
@@ -109,7 +110,9 @@ public record Reading(
     }
     Sibling shown = reading.live.get(0);
     return new Reading(
-        reading.context, List.of(ValueMerges.shownAsNewest(shown, merged, nowMillis)));
+        reading.context,
+        List.of(ValueMerges.shownAsNewest(shown, merged, nowMillis)),
+        reading.hidden);
   }
 
   private static Reading ofResolved(Row row, boolean newest, long nowMillis) {
@@ -129,13 +132,23 @@ public record Reading(
       if (strings.count() == 0) {
         return new Reading(row.context(), List.of());
       }
-      Sibling latest = latestOf(strings.siblings());
-      if (latest.isLive(nowMillis) && row.hasTally()) {
-        latest = latestOf(liveOf(row, nowMillis));
-      }
-      return new Reading(row.context(), latest.isLive(nowMillis) ? List.of(latest) : List.of());
+      return ofNewest(row, latestOf(strings.siblings()), nowMillis);
     }
     return ofConcurrent(row.context(), List.copyOf(liveOf(row, nowMillis)));
+  }
+
+  private static Reading ofNewest(Row row, Sibling latest, long nowMillis) {
+    List<Sibling> values = liveOf(row, nowMillis);
+    if (!latest.isLive(nowMillis)) {
+      return new Reading(row.context(), List.of(), values);
+    }
+    Sibling shown = row.hasTally() ? latestOf(values) : latest;
+    return new Reading(
+        row.context(),
+        List.of(shown),
+        values.stream()
+            .filter(one -> one.compareDots(shown) != 0 && !sameToReaders(one, shown))
+            .toList());
   }
 
   private static Reading ofConcurrent(VersionVector context, List<Sibling> values) {

@@ -5,13 +5,25 @@ package io.cartwheel.cluster.version;
  * row answers from there instead of writing twice.
  *
  * @param process random bits of the process that took the request from the client
- * @param sequence its number there, 0 or more
+ * @param sequence its number there, 0 or more; see also {@link #withToken}
  */
 public record RequestId(long process, long sequence) {
+  /** No process counts this far, so rows of earlier releases never have the bit. */
+  private static final long TOKEN_BIT = 1L << 62;
+
   public RequestId {
     if (sequence < 0) {
       throw new IllegalArgumentException("request sequence " + sequence);
     }
+  }
+
+  /** The name of a write with a context token. Its sibling keeps the name, and so this mark. */
+  public RequestId withToken() {
+    return new RequestId(process, sequence | TOKEN_BIT);
+  }
+
+  static boolean hasToken(long sequence) {
+    return (sequence & TOKEN_BIT) != 0;
   }
 
   @Override

@@ -424,6 +424,16 @@ public final class Row {
     return live;
   }
 
+  /** Whether any sibling, live or dead, was written with a context token. */
+  public boolean hasTokenWrite() {
+    for (int i = 0; i < count(); i++) {
+      if (RequestId.hasToken(sibling(i).requestSequence())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** About how many bytes it takes in a message, slightly overestimated. */
   public long sizeBytes() {
     return sizeBytes;

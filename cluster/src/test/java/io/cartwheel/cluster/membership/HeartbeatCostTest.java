@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.membership;
 
+import io.cartwheel.cluster.ring.FileKeyspaces;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -92,7 +93,7 @@ class HeartbeatCostTest {
             List.of(),
             false,
             partitions,
-            SimulatedMember.KEYSPACES,
+FileKeyspaces.of(SimulatedMember.KEYSPACES),
             200,
             1_000,
             5_000,

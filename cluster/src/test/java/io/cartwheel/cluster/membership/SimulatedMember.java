@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.membership;
 
+import io.cartwheel.cluster.ring.FileKeyspaces;
 import io.cartwheel.cluster.environment.Memory;
 import io.cartwheel.cluster.kit.FakeEventLoop;
 import io.cartwheel.cluster.kit.MachineClock;
@@ -115,8 +116,7 @@ public final class SimulatedMember {
             new MembershipSettings(
                 seeds,
                 false,
-                PARTITIONS,
-                KEYSPACES,
+                PARTITIONS, FileKeyspaces.of(KEYSPACES),
                 200,
                 1_000,
                 5_000,

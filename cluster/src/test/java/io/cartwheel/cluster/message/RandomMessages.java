@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.message;
 
+import io.cartwheel.cluster.ring.Defaults;
 import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.collection.PackChange;
 import io.cartwheel.cluster.collection.PackRecord;
@@ -271,7 +272,7 @@ final class RandomMessages {
           (KeyspaceChange.Step) value(KeyspaceChange.Step.class, "step"),
           random.nextBoolean(),
           random.nextBoolean(),
-          (KeyspaceChange.Quorums) value(KeyspaceChange.Quorums.class, "quorums"));
+          (KeyspaceChange.Quorums) value(KeyspaceChange.Quorums.class, "quorums"), (Defaults) value(Defaults.class, "defaults"));
     } else if (type == PartitionTable.class) {
       return random.nextInt(4) == 0 ? null : table();
     } else if (type == PartitionTable.Entry.class) {

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.node;
 
+import io.cartwheel.cluster.ring.Defaults;
 import static io.cartwheel.cluster.node.SimulatedCluster.keyspace;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -119,7 +120,7 @@ class EffectivePolicyTest {
         cluster.<String>call(
             done ->
                 admin.change(
-                    all -> (deletes ? edit.asDelete() : edit.asSet()).apply(all), false, done),
+                    all -> (deletes ? edit.asDelete() : edit.asSet(Defaults.EVENTUAL)).apply(all), false, done),
             "command");
 
     history.add((deletes ? "DEL '" : "SET '") + name.text() + "' " + words + ": " + refusal);

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.node;
 
+import io.cartwheel.cluster.ring.FileKeyspaces;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.environment.DiskSpace;
 import io.cartwheel.cluster.kit.PlainPeers;
@@ -103,10 +104,10 @@ final class NettyCluster implements AutoCloseable {
             new NodeSettings(
                 "sockets",
                 32,
-                new Keyspaces(
+                FileKeyspaces.of(new Keyspaces(
                     List.of(
                         SimulatedCluster.keyspace("", 3, 2, 2),
-                        SimulatedCluster.keyspace("one:", 3, 2, 1))),
+                        SimulatedCluster.keyspace("one:", 3, 2, 1)))),
                 new NodeSettings.Self(
                     new NodeName(name),
                     "",

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.node;
 
+import io.cartwheel.cluster.ring.FileKeyspaces;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -151,7 +152,7 @@ class SalvageTest {
         new Keyspaces(
             List.of(
                 SimulatedCluster.keyspace("", 3, 2, 2), SimulatedCluster.keyspace("a", 1, 1, 1)));
-    StoredRing ring = StoredRing.read(NodeStore.peek(node.disk), cluster.keyspaces);
+    StoredRing ring = StoredRing.read(NodeStore.peek(node.disk), FileKeyspaces.of(cluster.keyspaces));
     StoredRing withOneCopy = new StoredRing(ring.ownership(), oneCopy, 3);
 
     assertFalse(needsOperator(NodeStore.ROWS, ring));

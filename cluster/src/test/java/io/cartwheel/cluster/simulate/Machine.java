@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.simulate;
 
+import io.cartwheel.cluster.ring.FileKeyspaces;
 import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.format.VersionRange;
 import io.cartwheel.cluster.kit.CacheWrite;
@@ -314,7 +315,7 @@ final class Machine extends SimulatedMachine<LoggedDisk> {
     return new NodeSettings(
         "simulated",
         around.plan.partitions(),
-        around.plan.keyspaces(),
+FileKeyspaces.of(around.plan.keyspaces()),
         self,
         peering(seeds, false),
         timeouts(),

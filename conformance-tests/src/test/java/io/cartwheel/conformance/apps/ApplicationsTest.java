@@ -54,8 +54,8 @@ class ApplicationsTest {
   }
 
   @TestFactory
-  Stream<DynamicTest> onTransactionalKeys_runUnchanged() {
-    return scenarios(TestCluster.start(3).atLevel("transactional"));
+  Stream<DynamicTest> onEventualKeys_runUnchanged() {
+    return scenarios(TestCluster.start(3, TestCluster.EVENTUAL));
   }
 
   @TestFactory

@@ -6,6 +6,7 @@ import io.cartwheel.cluster.kit.Tier;
 import io.cartwheel.conformance.history.History;
 import io.cartwheel.conformance.injection.FaultyCluster;
 import io.cartwheel.conformance.injection.Weather;
+import io.cartwheel.conformance.kit.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +39,7 @@ class HistoryTest {
     Path file = Path.of("target", "history-" + seed + ".txt").toAbsolutePath();
     System.out.println("repeat with deploy/bin/test HistoryTest -Dcartwheel.seed=" + seed);
     HistoryLog log = new HistoryLog(false);
-    try (FaultyCluster faulty = FaultyCluster.prepare(3)) {
+    try (FaultyCluster faulty = FaultyCluster.prepare(3, TestCluster.EVENTUAL)) {
       Weather.logEveryLine(faulty);
       faulty.startAll();
       SplittableRandom random = new SplittableRandom(seed);

@@ -56,8 +56,8 @@ class RandomCommandsTest {
   private static final int ROUNDS_AT_ONCE = 16;
   private static final int MAX_FAILED_ROUNDS = 25;
 
-  /** The keyspace of a third of the rounds, except for their keys that begin with a hash tag. */
-  private static final String TRANSACTIONAL = "ordered:";
+  /** The keyspace of half of the rounds, except for their keys that begin with a hash tag. */
+  private static final String EVENTUAL = "eventual:";
 
   /** More than a round has times to live. */
   private static final int LIFETIMES = 100_000;
@@ -92,7 +92,7 @@ class RandomCommandsTest {
     try (TestCluster cluster = SharedCluster.start();
         RealRedis redis = RealRedis.reference(directory, "--rdbcompression", "no")) {
       List<TestNode> nodes = IntStream.range(0, cluster.size()).mapToObj(cluster::node).toList();
-      KeyspaceAdmin.set(nodes, TRANSACTIONAL, "CONSISTENCY", "transactional");
+      KeyspaceAdmin.set(nodes, EVENTUAL, "CONSISTENCY", "eventual");
       List<TestNode> asked = nodesToAsk.apply(cluster);
       Callable<Void> rounds =
           () -> {
@@ -129,7 +129,7 @@ class RandomCommandsTest {
       throws IOException {
     SplittableRandom random = new SplittableRandom(seed);
     var lifetimes = random.split().ints(1, LIFETIMES).distinct().iterator();
-    String tag = (seed % 3 == 0 ? TRANSACTIONAL : "random:") + seed;
+    String tag = (seed % 2 == 0 ? EVENTUAL : "random:") + seed;
     String prefix = random.nextInt(4) == 0 ? "{" + tag + "}" : tag + ":";
     String home = Integer.toString(random.nextInt(2));
     Map<String, Supplier<String>> computed =

@@ -60,6 +60,7 @@ class CollectionSplitTest {
     try (FaultyCluster faulty =
         FaultyCluster.start(
             4,
+            TestCluster.EVENTUAL,
             // Each side has just its quorum, and a busy machine must make it slow, not wrong.
             "cartwheel.request-timeout=5s",
             "cartwheel.replica-timeout=1s",

@@ -131,7 +131,7 @@ public class KillTest {
   @Tag("long")
   @Tag("safety")
   void twoOfThreeKilled_answerNoQuorumInTimeAndComeBack() throws IOException {
-    try (TestCluster own = TestCluster.start(3)) {
+    try (TestCluster own = TestCluster.start(3, TestCluster.EVENTUAL)) {
       FaultyCluster.awaitWhole(own);
       try (RawClient client = new RawClient(own.node(0).port())) {
         for (int i = 0; i < 50; i++) {

@@ -7,6 +7,7 @@ import io.cartwheel.conformance.injection.FaultyCluster;
 import io.cartwheel.conformance.kit.Await;
 import io.cartwheel.conformance.kit.RawClient;
 import io.cartwheel.conformance.kit.Replicas;
+import io.cartwheel.conformance.kit.TestCluster;
 import io.cartwheel.conformance.kit.TestNode;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -34,7 +35,7 @@ class ReturnTest {
 
   @Test
   void returnedNode_hasWhatWasWrittenMeanwhile() throws IOException {
-    try (FaultyCluster faulty = FaultyCluster.start(3)) {
+    try (FaultyCluster faulty = FaultyCluster.start(3, TestCluster.EVENTUAL)) {
       TestNode victim = faulty.node(2);
       victim.kill();
       List<String> keys = writeKeys(faulty.node(0));
@@ -45,7 +46,7 @@ class ReturnTest {
 
   @Test
   void nodeWithAnEmptyDisk_hasWhatItHadAndWhatItMissed() throws IOException {
-    try (FaultyCluster faulty = FaultyCluster.start(3)) {
+    try (FaultyCluster faulty = FaultyCluster.start(3, TestCluster.EVENTUAL)) {
       TestNode victim = faulty.node(2);
       List<String> keys = writeKeys(faulty.node(0));
       victim.kill();

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.cartwheel.conformance.injection.FaultyCluster;
 import io.cartwheel.conformance.kit.RawClient;
 import io.cartwheel.conformance.kit.Replicas;
+import io.cartwheel.conformance.kit.TestCluster;
 import io.cartwheel.conformance.kit.TestNode;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -22,7 +23,7 @@ class SloppyQuorumTest {
 
   @Test
   void twoOwnersDown_writesSucceedAreSeenAndReachBothAfterTheirReturn() throws IOException {
-    try (FaultyCluster faulty = FaultyCluster.start(5)) {
+    try (FaultyCluster faulty = FaultyCluster.start(5, TestCluster.EVENTUAL)) {
       TestNode first = faulty.node(1);
       TestNode second = faulty.node(2);
       List<String> keys = keysOwnedBy(faulty, first, second);

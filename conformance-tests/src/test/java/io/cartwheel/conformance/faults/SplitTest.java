@@ -7,6 +7,7 @@ import io.cartwheel.conformance.injection.FaultyCluster;
 import io.cartwheel.conformance.kit.Await;
 import io.cartwheel.conformance.kit.RawClient;
 import io.cartwheel.conformance.kit.Replicas;
+import io.cartwheel.conformance.kit.TestCluster;
 import io.cartwheel.conformance.kit.TestNode;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -32,7 +33,7 @@ class SplitTest {
 
   @Test
   void bothSidesWrite_andSiblingsAreWhereWritesWereConcurrent() throws IOException {
-    try (FaultyCluster faulty = FaultyCluster.start(5)) {
+    try (FaultyCluster faulty = FaultyCluster.start(5, TestCluster.EVENTUAL)) {
       List<String> tokens = new ArrayList<>();
       try (RawClient client = new RawClient(faulty.node(0).port())) {
         for (String kind : List.of("left", "right", "both", "same", "cart", "turn", "idle")) {

@@ -13,6 +13,12 @@ import java.util.List;
  * {@link #close}.
  */
 public final class TestCluster implements AutoCloseable {
+  /** Without one, a cluster takes no password. */
+  public static final String SECRET = "cartwheel.cluster.secret=of-the-test-cluster";
+
+  /** For tests of eventual keys and their siblings, which lower the default level. */
+  public static final String EVENTUAL = "cartwheel.keyspaces.default.conflicts=siblings";
+
   private final Path directory;
   private final List<TestNode> nodes = new ArrayList<>();
 
@@ -53,6 +59,7 @@ public final class TestCluster implements AutoCloseable {
         all.add("cartwheel.resp.port=" + ports.get(i));
         all.add("cartwheel.cluster.seeds=" + String.join(",", seeds));
         all.add("cartwheel.node.data-dir=" + cluster.directory.resolve("node-" + i));
+        all.add(SECRET);
         all.addAll(List.of(settings));
         cluster.nodes.add(new TestNode(ports.get(i), cluster.directory.resolve("node-" + i), all));
       }
@@ -70,6 +77,7 @@ public final class TestCluster implements AutoCloseable {
     all.add("cartwheel.resp.port=" + port);
     all.add("cartwheel.cluster.seeds=127.0.0.1:" + (nodes.get(0).port() + 10_000));
     all.add("cartwheel.node.data-dir=" + data);
+    all.add(SECRET);
     all.addAll(List.of(settings));
     nodes.add(new TestNode(port, data, all));
     return nodes.get(nodes.size() - 1);

@@ -35,6 +35,7 @@ class ClusterLimitsTest {
     try (FaultyCluster faulty =
         FaultyCluster.prepare(
             3,
+            TestCluster.EVENTUAL,
             "keyspaces.default.r=1",
             "keyspaces.default.w=1",
             "hints.max-bytes=" + HINT_BYTES,

@@ -29,7 +29,9 @@ class KeyspacesTest {
   private static final int PER_WRITE = 500;
   private static final int CHANGE_MILLIS = 240_000;
   private static final String[] SETTINGS =
-      Stream.concat(Stream.of(KillTest.PATIENT), Stream.of("cartwheel.cluster.partitions=32"))
+      Stream.concat(
+              Stream.of(KillTest.PATIENT),
+              Stream.of(TestCluster.EVENTUAL, "cartwheel.cluster.partitions=32"))
           .toArray(String[]::new);
 
   @Test

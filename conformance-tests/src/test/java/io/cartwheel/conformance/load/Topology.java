@@ -6,18 +6,18 @@ import java.util.List;
 
 /** Where a test's clients connect, and the consistency level of their keys. */
 enum Topology {
-  /** The built-in defaults: eventual keys, and clients at the members. */
+  /** Eventual keys, and clients at the members. */
   MEMBERS,
 
-  /** The recommended setup: transactional keys, and clients at a gateway for each member. */
+  /** Transactional keys, and clients at a gateway for each member. */
   GATEWAYS;
 
   /** Starts a prepared cluster, and returns the nodes for clients. */
   List<TestNode> start(TestCluster cluster, int heapMegabytes) {
     String heap = "-Xmx" + heapMegabytes + "m";
     List<TestNode> members = List.copyOf(cluster.nodes());
-    if (this == GATEWAYS) {
-      members.forEach(member -> member.with("keyspaces.default.consistency=transactional"));
+    if (this == MEMBERS) {
+      members.forEach(member -> member.with(TestCluster.EVENTUAL));
     }
     members.forEach(member -> member.withJvmOption(heap).start());
     members.forEach(TestNode::awaitServing);

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -152,6 +153,40 @@ class ChartPlatformTest {
     assertTrue(Files.readString(scratch.resolve("data-shop-cartwheel-1")).contains("restored"));
   }
 
+  @Test
+  void secretsJob_makesACertificateThatItsCaSignsForAllPods() throws Exception {
+    Manifest container =
+        new Chart(scratch)
+            .render("{}")
+            .get("Job", "-secrets")
+            .list("spec.template.spec.containers")
+            .getFirst();
+    program("curl", "cat >%s/request; printf 201".formatted(scratch));
+
+    assertEquals(0, exitCodeOf(container));
+
+    Manifest secret =
+        Manifest.parse(Files.readString(scratch.resolve("request"))).getFirst().at("stringData");
+    assertEquals("yes", secret.text("tls-cluster"));
+    assertEquals(64, secret.text("cluster-secret").length());
+    String request = Files.readString(scratch.resolve("request"));
+    for (String file : List.of("ca.crt", "tls.crt", "tls.key")) {
+      String pem = Files.readString(scratch.resolve(file)).replace("\n", "\\n");
+      assertTrue(request.contains("\"%s\":\"%s\"".formatted(file, pem)), file);
+    }
+    Job.run(
+        "env",
+        "-C",
+        "" + scratch,
+        "openssl",
+        "verify",
+        "-CAfile",
+        "ca.crt",
+        "-verify_hostname",
+        "shop-cartwheel-7.shop-cartwheel-nodes.shop.svc.cluster.local",
+        "tls.crt");
+  }
+
   private void program(String name, String body) throws IOException {
     Path file = Files.writeString(scratch.resolve(name), "#!/bin/sh\n" + body + "\n");
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
@@ -161,10 +196,13 @@ class ChartPlatformTest {
     List<String> line =
         new ArrayList<>(
             List.of("env", "-C", "" + scratch, "PATH=" + scratch + ":" + System.getenv("PATH")));
-    for (String field : List.of("command", "args")) {
+    for (String field : Stream.of("command", "args").filter(container::has).toList()) {
       for (Manifest word : container.list(field)) {
         line.add(
-            word.text().replace("/tmp/claim", "answer").replace("/var/run/secrets/", "secrets/"));
+            word.text()
+                .replace("cd /tmp", ":")
+                .replace("/tmp/claim", "answer")
+                .replace("/var/run/secrets/", "secrets/"));
       }
     }
     try (Job job = new Job(line)) {

@@ -45,6 +45,8 @@ class PowerLossTest {
 
   /** Those of one copy show each node's own syncs: of more, who synced last keeps them all. */
   private static final String[] SETTINGS = {
+    TestCluster.EVENTUAL,
+    "cartwheel.keyspaces.default.fsync=everysec",
     "cartwheel.keyspaces.\"always:\".fsync=always",
     "cartwheel.keyspaces.\"always:once:\".fsync=always",
     "cartwheel.keyspaces.\"always:once:\".durable-replicas=1",
@@ -248,6 +250,8 @@ class PowerLossTest {
     try (FaultyCluster faulty =
             FaultyCluster.prepare(
                 3,
+                TestCluster.EVENTUAL,
+                "cartwheel.keyspaces.default.fsync=everysec",
                 "cartwheel.keyspaces.\"always:\".fsync=always",
                 "cartwheel.keyspaces.\"no:\".fsync=no");
         Machines machines = Machines.of(faulty.cluster());

@@ -36,6 +36,7 @@ public final class DistantSite implements AutoCloseable {
             "site.name=" + name,
             "site.secret=shared",
             "cluster.secret=" + name,
+            "keyspaces.default.consistency=eventual",
             "keyspaces.default.conflicts=newest",
             "node.loops=1",
             "heartbeat.timeout=10s");

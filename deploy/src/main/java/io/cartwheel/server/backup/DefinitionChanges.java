@@ -50,7 +50,7 @@ final class DefinitionChanges {
           ofUsers(
               Replies.strings(Retries.call(target, "ACL", "LIST")),
               RestoredUsers.of(backup, target));
-      case SCRIPTS -> List.of();
+      case SCRIPTS, LEVELS -> List.of();
     };
   }
 

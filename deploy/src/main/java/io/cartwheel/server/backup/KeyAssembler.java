@@ -104,8 +104,7 @@ final class KeyAssembler {
     }
 
     private List<Sibling> shown(Row row) {
-      boolean showsNewest = keyspaces.of(key).conflicts() == Keyspace.Conflicts.NEWEST;
-      return Reading.of(row, showsNewest, nowMillis).live();
+      return Reading.of(row, keyspaces.of(key).showsNewest(row), nowMillis).live();
     }
 
     void add(EntryId id, Row row) throws IOException {
@@ -165,7 +164,15 @@ final class KeyAssembler {
         return false;
       }
       // All of them, also where only the newest is shown. That is restored last, and stays newest.
-      List<Sibling> values = Reading.of(strings, false, nowMillis).liveAndHidden();
+      // But a backup cannot tell the siblings of tokens from those of plain writes, so under
+      // conflicts = tokens it has only what is shown.
+      Keyspace keyspace = keyspaces.of(key);
+      boolean dropsHidden =
+          keyspace.conflicts() == Keyspace.Conflicts.TOKENS && keyspace.showsNewest(strings);
+      List<Sibling> values =
+          dropsHidden
+              ? new ArrayList<>(shown)
+              : Reading.of(strings, false, nowMillis).liveAndHidden();
       values.sort(Comparator.comparingLong(Sibling::time).thenComparing(Sibling::compareDots));
       if (shown.size() == 1) {
         // It can be a union of HyperLogLogs, or older than a counter that a SET has replaced.

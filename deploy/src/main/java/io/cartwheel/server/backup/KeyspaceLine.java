@@ -40,6 +40,18 @@ record KeyspaceLine(Map<String, String> pairs) {
     return new Keyspaces(parse(lines).stream().map(KeyspaceLine::forReading).toList());
   }
 
+  /** The keyspaces after these lines have been restored. */
+  static Keyspaces overlaid(Keyspaces present, List<String> lines, boolean keepsExisting) {
+    Keyspaces all = present;
+    for (KeyspaceLine line : parse(lines)) {
+      Keyspace restored = line.forReading();
+      if (!keepsExisting || present.all().stream().noneMatch(one -> one.path().equals(restored.path()))) {
+        all = all.with(restored);
+      }
+    }
+    return all;
+  }
+
   private String get(String name) {
     return pairs.getOrDefault(name, "");
   }
@@ -52,6 +64,13 @@ record KeyspaceLine(Map<String, String> pairs) {
     return isEventual()
         ? Consistency.EVENTUAL
         : Consistency.parse(get(KeyspaceOptions.CONSISTENCY));
+  }
+
+  /** Whether setting it would lower the level of any key, or stop syncing its writes. */
+  boolean weakens(Keyspaces present) {
+    return present.anyKey(
+        present.with(forReading()),
+        (from, to) -> to.consistency().compareTo(from.consistency()) < 0 || (from.fsync() == Keyspace.Fsync.ALWAYS && to.fsync() != Keyspace.Fsync.ALWAYS));
   }
 
   private boolean isOfAllDatabases() {
@@ -100,7 +119,7 @@ record KeyspaceLine(Map<String, String> pairs) {
     return words;
   }
 
-  /** Only as much of it as decides what a key shows and takes, and whether a flush deletes it. */
+  /** Only as much of it as decides what a key shows, takes and promises, and whether a flush deletes it. */
   private Keyspace forReading() {
     Map<String, String> options = new HashMap<>(pairs);
     options.keySet().retainAll(Set.of(KeyspaceOptions.FLUSH, KeyspaceOptions.CONSISTENCY));
@@ -112,7 +131,7 @@ record KeyspaceLine(Map<String, String> pairs) {
             1,
             Keyspace.Conflicts.valueOf(get("conflicts").toUpperCase(Locale.ROOT)),
             0,
-            Keyspace.Fsync.NO)
+get("fsync").equals("always") && !get("durable-replicas").equals("1") ? Keyspace.Fsync.ALWAYS : Keyspace.Fsync.NO)
         .with(KeyspaceOptions.DEFAULTS.with(options));
   }
 }

@@ -180,7 +180,10 @@ public final class RestoreJob {
 
     private DefinitionLoader definitions(Run run) throws IOException {
       return new DefinitionLoader(
-          target, selection.definitions(), run.mode() == Mode.MERGE, listener);
+          target,
+          selection.definitions().toRestore(run.skipped(), target),
+          run.mode() == Mode.MERGE,
+          listener);
     }
 
     /** What the target may refuse comes first, before any key is deleted. */

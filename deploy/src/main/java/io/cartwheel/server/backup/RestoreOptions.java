@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param part of the ring, if several processes share the restore
  * @param skipsUnfit whether it deletes or overwrites keys although some of the backup do not fit
  * @param isOneKey whether the prefix is the whole name of the only key to restore
+ * @param asked which of {@link Kind#RISKY} it restores even beside existing data
  * @param intoDatabase which gets the keys of the only selected database; null for their own
  */
 public record RestoreOptions(
@@ -28,6 +29,7 @@ public record RestoreOptions(
     RingPart part,
     boolean skipsUnfit,
     boolean isOneKey,
+    Set<Kind> asked,
     @Nullable Integer intoDatabase) {
   /** Selects a whole backup. */
   static final RestoreOptions EVERYTHING =
@@ -50,7 +52,7 @@ public record RestoreOptions(
       RingPart part,
       boolean skipsUnfit,
       boolean isOneKey) {
-    this(mode, prefix, databases, skipped, resumes, part, skipsUnfit, isOneKey, null);
+    this(mode, prefix, databases, skipped, resumes, part, skipsUnfit, isOneKey, Set.of(), null);
   }
 
   /** What becomes of the keys that the target has, as far as they are selected. */
@@ -74,12 +76,26 @@ public record RestoreOptions(
     KEYSPACES,
     FUNCTIONS,
     SCRIPTS,
-    USERS
+    USERS,
+    /** The keyspaces that would lower the consistency level of some keys, or stop syncing them. */
+    LEVELS;
+
+    /** Beside existing data, these could bring back a revoked login or weaken a promise. */
+    public static final Set<Kind> RISKY = Set.of(USERS, LEVELS);
   }
 
   public RestoreOptions forPart(RingPart other) {
     return new RestoreOptions(
-        mode, prefix, databases, skipped, resumes, other, skipsUnfit, isOneKey, intoDatabase);
+        mode,
+        prefix,
+        databases,
+        skipped,
+        resumes,
+        other,
+        skipsUnfit,
+        isOneKey,
+        asked,
+        intoDatabase);
   }
 
   /**

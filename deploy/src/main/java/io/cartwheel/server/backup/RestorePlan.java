@@ -12,6 +12,7 @@ import io.cartwheel.server.client.TargetSite;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 
 /** Checks that a backup fits its target, and finds where its restore starts. It writes nothing. */
 final class RestorePlan {
@@ -56,7 +57,8 @@ final class RestorePlan {
       listener.note(
           "warning: counters and fencing tokens go back to their values in the backup, so their numbers can be handed out twice");
     }
-    DefinitionChanges changes = new DefinitionChanges(selection.definitions(), run.mode());
+    DefinitionChanges changes =
+        new DefinitionChanges(selection.definitions().toRestore(run.skipped(), target), run.mode());
     for (Kind kind : Kind.values()) {
       boolean isAhead =
           kind == Kind.USERS || (start.chunk() == RestorePosition.PREPARING && !run.isStarted());
@@ -152,9 +154,10 @@ final class RestorePlan {
     RingPart part = options.part();
     Session session =
         part.isFirst() && !part.isWhole() ? new Session(positions.run(), false) : null;
+    Set<Kind> skipped = new KeptDefinitions(selection, target, listener).toSkip(hasKeys);
     RestorePosition fresh =
         RestorePosition.beginning(
-            new Run(job, positions.run(), options.mode(), options.skipped(), beganMillis, session));
+            new Run(job, positions.run(), options.mode(), skipped, beganMillis, session));
     // A restore that is begun again overwrites the keys of the interrupted window, so it settles
     // it. That holds for a further part too, whose session the first part may have replaced.
     boolean overwrites = options.mode() == Mode.EMPTY || options.mode() == Mode.REPLACE;

@@ -28,8 +28,8 @@ record SiblingChoice(
     }
     Key key = group.first().toKey();
     Keyspace keyspace = target.of(key);
-    boolean wereShown = source.apply(key).conflicts() == Conflicts.SIBLINGS;
-    if (keyspace.conflicts() == Conflicts.SIBLINGS) {
+    boolean wereShown = source.apply(key).conflicts() != Conflicts.NEWEST;
+    if (keyspace.conflicts() != Conflicts.NEWEST) {
       if (!wereShown) {
         // The key's clients have never seen siblings, and may not be able to read them.
         return group.with(List.of(group.last()));
@@ -61,7 +61,7 @@ record SiblingChoice(
   }
 
   private boolean showsSiblings(RecordGroup group) {
-    return target.of(group.first().toKey()).conflicts() == Conflicts.SIBLINGS;
+    return target.of(group.first().toKey()).conflicts() != Conflicts.NEWEST;
   }
 
   private boolean fits(RecordGroup group) {

@@ -52,11 +52,10 @@ final class TargetCheck {
     if (defines && !run.skipped().contains(Kind.SCRIPTS)) {
       requireShort("a script", definitions.scripts(), "scripts", limits);
     }
-    Keyspaces source = KeyspaceLine.keyspacesOf(definitions.keyspaces());
     Keyspaces present = KeyspaceLine.keyspacesOf(target);
     Keyspaces planned =
         defines && !run.skipped().contains(Kind.KEYSPACES)
-            ? run.mode() == Mode.MERGE ? overlaid(source, present) : overlaid(present, source)
+            ? KeyspaceLine.overlaid(present, definitions.toRestore(run.skipped(), target).keyspaces(), run.mode() == Mode.MERGE)
             : present;
     if (present.anyKey(planned, (from, to) -> to.isLinearizable() && !from.isLinearizable())) {
       requireFitForLinearizable(members);
@@ -74,13 +73,7 @@ final class TargetCheck {
     return new Verdict(unfit, siblings);
   }
 
-  private static Keyspaces overlaid(Keyspaces lower, Keyspaces upper) {
-    Keyspaces all = lower;
-    for (Keyspace keyspace : upper.all()) {
-      all = all.with(keyspace);
-    }
-    return all;
-  }
+
 
   /** Without the nodes that wait to join, whose lines do not tell whether they are reachable. */
   private List<Map<String, String>> members() throws IOException {

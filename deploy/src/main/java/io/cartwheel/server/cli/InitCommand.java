@@ -32,7 +32,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code cartwheel init}: writes the files of a cluster with the recommended setup. */
+/** {@code cartwheel init}: writes the files of a cluster with gateways, TLS and a password. */
 @Command(
     name = "init",
     customSynopsis = {
@@ -45,7 +45,7 @@ import picocli.CommandLine.Spec;
     },
     description = {
       "Write the settings and certificates of a new cluster.",
-      "Each machine gets a folder with the recommended setup: gateways, transactional keys, a password"
+      "Each machine gets a folder with its settings: gateways, transactional keys, a password"
           + " and TLS. The command prints the next steps. Only --recover contacts the cluster."
     })
 @NullMarked
@@ -94,6 +94,13 @@ final class InitCommand implements Callable<Integer> {
       paramLabel = "LEVEL",
       description = "eventual, transactional or linearizable. Default: transactional.")
   private String consistency = Consistency.TRANSACTIONAL.word();
+
+  @Option(
+      names = "--fsync",
+      paramLabel = "MODE",
+      description =
+          "always, or everysec, which is faster but loses the last second if several machines lose power at once. Default: always.")
+  private String fsync = "always";
 
   @Option(
       names = "--cache",
@@ -217,12 +224,16 @@ final class InitCommand implements Callable<Integer> {
       }
       return directory.add(nodes);
     }
+    if (fsync.isEmpty()) {
+      throw UserError.usage(
+          "option --fsync is empty; allowed: " + String.join(", ", KeyspacePlan.FSYNC_MODES));
+    }
     if (gateways.isEmpty()) {
       nodes.add(PlannedNode.ANY_GATEWAY);
     }
     return directory.create(
         ClusterPlan.create(
-            name, new KeyspacePlan(consistency, caches, eventual, linearizable), nodes));
+            name, new KeyspacePlan(consistency, fsync, caches, eventual, linearizable), nodes));
   }
 
   private String recover(SetupDirectory directory) throws IOException {

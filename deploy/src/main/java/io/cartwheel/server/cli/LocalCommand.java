@@ -2,6 +2,7 @@ package io.cartwheel.server.cli;
 
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.server.client.ServerUrl;
+import io.cartwheel.server.setup.KeyspacePlan;
 import io.cartwheel.server.support.Shell;
 import io.cartwheel.server.support.UserError;
 import io.cartwheel.server.tls.LocalAuthority;
@@ -45,10 +46,9 @@ final class LocalCommand implements Callable<Integer> {
   @Option(
       names = "--recommended",
       description =
-          "Run the recommended setup: --gateway "
+          "Add a gateway at port "
               + RECOMMENDED_GATEWAY_PORT
-              + " --consistency transactional, with recovery points, in the directory app beside the default one. Explicit"
-              + " options override these.")
+              + " and recovery points, and use the directory app beside the default one. Explicit options override these.")
   private boolean isRecommended;
 
   @Option(
@@ -96,8 +96,15 @@ final class LocalCommand implements Callable<Integer> {
       paramLabel = "LEVEL",
       description =
           "Level of all keys: eventual, transactional or linearizable. It is written to the nodes'"
-              + " settings files, and an existing directory keeps its level. Default: eventual.")
+              + " settings files, and an existing directory keeps its level. Default: transactional.")
   private @Nullable String consistency;
+
+  @Option(
+      names = "--fsync",
+      paramLabel = "MODE",
+      description =
+          "always, or everysec, which is faster but loses the last second if the machine loses power. Default: always.")
+  private @Nullable String fsync;
 
   @Option(
       names = "--sites",
@@ -107,7 +114,7 @@ final class LocalCommand implements Callable<Integer> {
           "Number of linked clusters, each 10 ports after the one before, 1 to "
               + LocalSites.MAX
               + "."
-              + " Their nodes also use their port + 11000, and show the newest of concurrent values. Default: 1.")
+              + " Their nodes also use their port + 11000. Only eventual keys take writes at every site. Default: 1.")
   private int sites = 1;
 
   @Option(
@@ -124,6 +131,7 @@ final class LocalCommand implements Callable<Integer> {
   private final List<LocalNode> started = new ArrayList<>();
 
   private volatile boolean stopping;
+  private String secret = "";
 
   static final class SiteCount extends WholeNumber {
     SiteCount() {
@@ -159,6 +167,13 @@ final class LocalCommand implements Callable<Integer> {
               + " port + "
               + lastOffset);
     }
+    if (fsync != null && !KeyspacePlan.FSYNC_MODES.contains(fsync)) {
+      throw UserError.usage(
+          "option --fsync is '"
+              + fsync
+              + "'; allowed: "
+              + String.join(", ", KeyspacePlan.FSYNC_MODES));
+    }
     LocalLevel.Wish wish = wish();
     if (wish != null
         && wish.level() == Consistency.LINEARIZABLE
@@ -169,6 +184,7 @@ final class LocalCommand implements Callable<Integer> {
     ServerUrl first = new ServerUrl("127.0.0.1", port, null);
     first = usesTls ? first.withTls(prepareTls()) : first;
     List<LocalMembers> members = LocalMembers.prepare(directory(), sites(first), wish);
+    members.stream().flatMap(site -> site.nodes().stream()).forEach(this::completeSettings);
     String console = consoleAddress();
     Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "stop"));
     System.out.println(
@@ -218,7 +234,7 @@ final class LocalCommand implements Callable<Integer> {
       int from = site * LocalSites.STRIDE;
       List<LocalNode> members =
           IntStream.range(from, from + nodes).mapToObj(i -> member(first, i)).toList();
-      all.add(new LocalMembers.Site(members, seeds(from)));
+      all.add(new LocalMembers.Site(members, seeds(from), secret));
     }
     return all;
   }
@@ -231,6 +247,16 @@ final class LocalCommand implements Callable<Integer> {
         overrides(offset));
   }
 
+  private void completeSettings(LocalNode member) {
+    if (fsync != null) {
+      member.require("keyspaces.default.fsync", fsync);
+    }
+    if (sites > 1 && secret.isEmpty()) {
+      // The directory is of an earlier release, whose keys would show siblings between sites.
+      member.overrideUnlessNamed("keyspaces.default.conflicts", "newest");
+    }
+  }
+
   private boolean tryStartGateway(ServerUrl first) {
     LocalNode gateway =
         new LocalNode(
@@ -238,7 +264,7 @@ final class LocalCommand implements Callable<Integer> {
             first.at(first.host(), gatewayPort()),
             directory().resolve("gateway"),
             tlsOverrides(gatewayPort()));
-    gateway.prepare(seeds(0));
+    gateway.prepare(seeds(0), secret);
     gateway.require("resp.port", String.valueOf(gatewayPort()));
     gateway.require("node.role", "gateway");
     if (!tryStart(gateway)) {
@@ -309,8 +335,10 @@ final class LocalCommand implements Callable<Integer> {
                   + "; give the same options, or another --dir");
         }
       } else {
+        LocalSecret.create(directory());
         Files.writeString(shape, mine + "\n");
       }
+      secret = LocalSecret.read(directory());
     } catch (IOException e) {
       throw new UserError(UserError.OTHER, "directory '" + directory() + "' cannot be used: " + e);
     }

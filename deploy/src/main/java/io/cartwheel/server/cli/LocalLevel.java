@@ -207,7 +207,7 @@ final class LocalLevel {
   }
 
   private static @Nullable String noteOnKept(Consistency level, @Nullable Wish wish) {
-    return wish == null && level != Consistency.EVENTUAL
+    return wish == null && level != Consistency.TRANSACTIONAL
         ? "the keys are " + level.word() + ", the level of this directory"
         : null;
   }

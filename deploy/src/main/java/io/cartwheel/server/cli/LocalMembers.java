@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 record LocalMembers(List<LocalNode> nodes, boolean awaitsLevel) {
   /** The nodes of a site that have yet to be prepared, and their peer addresses. */
-  record Site(List<LocalNode> nodes, List<String> seeds) {}
+  record Site(List<LocalNode> nodes, List<String> seeds, String secret) {}
 
   /**
    * Writes the nodes' settings files, with the level that {@link LocalLevel} chooses for each site.
@@ -25,7 +25,7 @@ record LocalMembers(List<LocalNode> nodes, boolean awaitsLevel) {
         levels.stream()
             .flatMap(level -> level.present().stream())
             .findFirst()
-            .orElse(Consistency.EVENTUAL);
+            .orElse(Consistency.TRANSACTIONAL);
     List<LocalLevel.Choice> choices =
         levels.stream().map(level -> level.choose(wish, otherwise)).toList();
     List<LocalMembers> members = new ArrayList<>();
@@ -44,7 +44,7 @@ record LocalMembers(List<LocalNode> nodes, boolean awaitsLevel) {
 
   private static LocalLevel writeAndRead(Path directory, Site site) {
     boolean isUsed = site.nodes().stream().anyMatch(LocalNode::hasDirectory);
-    site.nodes().forEach(node -> node.prepare(site.seeds()));
+    site.nodes().forEach(node -> node.prepare(site.seeds(), site.secret()));
     List<Path> files = site.nodes().stream().map(LocalNode::settings).toList();
     return LocalLevel.read(
         directory,

@@ -91,16 +91,20 @@ final class LocalNode {
    * Writes the node's settings if there are none.
    *
    * @param seeds the peer addresses of all nodes of the cluster, which share this machine
+   * @param secret of the cluster; empty for one of an earlier release that has none
    */
-  void prepare(List<String> seeds) {
+  void prepare(List<String> seeds, String secret) {
     try {
       Files.createDirectories(directory);
       if (!Files.exists(settings())) {
         Files.writeString(
-            settings(),
+            Files.createFile(settings(), LocalSecret.OWNER_ONLY),
             "cartwheel {\n  cluster { name = local, seeds = [\""
                 + String.join("\", \"", seeds)
                 + "\"] }\n"
+                + (secret.isEmpty()
+                    ? ""
+                    : "  cluster.secret = " + ConfigUtil.quoteString(secret) + "\n")
                 + "  node.data-dir = "
                 + ConfigUtil.quoteString(directory.resolve("data").toString())
                 + "\n  resp.port = "
@@ -135,6 +139,13 @@ final class LocalNode {
       return true;
     } catch (IOException unwritable) {
       return false;
+    }
+  }
+
+  /** Overrides a setting for this start, unless the node's file names it. */
+  void overrideUnlessNamed(String name, String word) {
+    if (!FileSettings.read(settings(), warning -> {}).containsKey(name)) {
+      overrides.add("-Dcartwheel." + name + "=" + word);
     }
   }
 

@@ -39,8 +39,7 @@ record LocalSites(ServerUrl first, int sites, int nodes) {
     return List.of(
         "-Dcartwheel.site.name=" + name(site),
         "-Dcartwheel.site.port=" + (port + PORT_OFFSET),
-        "-Dcartwheel.site.tls=" + (usesTls ? "yes" : "no"),
-        "-Dcartwheel.keyspaces.default.conflicts=newest");
+        "-Dcartwheel.site.tls=" + (usesTls ? "yes" : "no"));
   }
 
   /** Returns once all nodes serve as part of a site. */

@@ -28,6 +28,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -157,8 +158,18 @@ final class RestoreCommand implements Callable<Integer> {
       paramLabel = "KIND",
       split = ",",
       converter = KindName.class,
-      description = "Leave the target's keyspaces, functions, scripts or users as they are.")
+      description =
+          "Leave the target's keyspaces, functions, scripts or users as they are. With levels, only the keyspaces that would be weakened.")
   private List<Kind> skipped = new ArrayList<>();
+
+  @Option(
+      names = "--also",
+      paramLabel = "KIND",
+      split = ",",
+      converter = KindName.class,
+      description =
+          "In a target that has keys or changed users, also restore the users, or the levels: keyspaces that lower a consistency level or fsync.")
+  private List<Kind> asked = new ArrayList<>();
 
   @Option(
       names = "--skip-unfit",
@@ -180,8 +191,8 @@ final class RestoreCommand implements Callable<Integer> {
       return Stream.of(Kind.values())
           .filter(kind -> kind.name().equalsIgnoreCase(text))
           .findFirst()
-          .orElseThrow(
-              () -> new TypeConversionException("allowed: keyspaces, functions, scripts, users"));
+          .orElseThrow(() ->
+              new TypeConversionException("allowed: keyspaces, functions, scripts, users, levels"));
     }
   }
 
@@ -225,6 +236,8 @@ final class RestoreCommand implements Callable<Integer> {
       throw UserError.usage("restore: a backup's ID and --before exclude each other");
     } else if (!keyNames.isEmpty() && !prefix.isEmpty()) {
       throw UserError.usage("restore: --key-name and --prefix exclude each other");
+    } else if (!Kind.RISKY.containsAll(asked) || !Collections.disjoint(asked, skipped)) {
+      throw UserError.usage("restore: --also takes users and levels, unless --skip names them");
     } else if (keyNames.size() > 1) {
       throw UserError.usage("restore: --key-name selects one key; run a restore for each");
     } else if (intoDatabase != null && Set.copyOf(databases).size() > 1) {
@@ -248,6 +261,7 @@ final class RestoreCommand implements Callable<Integer> {
             part,
             skipsUnfit,
             isOneKey,
+            Set.copyOf(asked),
             intoDatabase);
     if (prefix.endsWith("*")) {
       output.note("warning: --prefix is no pattern, so its * matches only a *");

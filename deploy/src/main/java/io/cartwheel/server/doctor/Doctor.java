@@ -1,5 +1,6 @@
 package io.cartwheel.server.doctor;
 
+import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.server.client.ReportedKeyspaces;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -55,7 +56,9 @@ public final class Doctor {
     List<Finding> findings = new ArrayList<>();
     try {
       boolean isSite = !node.settings().text("site.name").isEmpty();
-      findings.addAll(new SiblingCheck(ReportedKeyspaces.of(settings), isSite).observedIn(survey));
+      Keyspaces keyspaces = ReportedKeyspaces.of(settings);
+      findings.addAll(new SiblingCheck(keyspaces, isSite).observedIn(survey));
+      findings.addAll(DefaultsCheck.examine(node, keyspaces, isSite));
     } catch (IOException e) {
       findings.add(
           Finding.warning(

@@ -18,6 +18,6 @@ final class OpenGatewayCheck {
     return List.of(
         Finding.warning(
             "gateway %s needs no password, although the members do".formatted(gateway.name()),
-            "Have its clients log in, then give it the members' requirepass or aclfile."));
+            "Have its clients log in: it demands the members' password once the upgrade is finalized."));
   }
 }

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 
-/** Finds the nodes whose seeds have all left the ring. */
+/** Finds the nodes that have no seeds, or whose seeds have all left the ring. */
 @NullMarked
 final class SeedCheck {
   private static final String SEEDS = "cluster.seeds";
@@ -22,14 +22,24 @@ final class SeedCheck {
   static List<Finding> ofMembers(Survey survey) {
     List<String> lasting = lasting(survey);
     Map<String, List<String>> namesBySeeds = new TreeMap<>();
+    List<Finding> findings = new ArrayList<>();
     for (NodeReport node : survey.nodes()) {
       String seeds = seedsAtNextStart(node);
-      // The founder of a cluster needs no seeds.
-      if (lasting.contains(node.name()) && !seeds.isEmpty() && lacksSeed(node, survey)) {
+      if (!lasting.contains(node.name())) {
+        continue;
+      }
+      if (seeds.isEmpty() || seeds.equals(node.settings().text("peer.announce"))) {
+        if (lasting.size() > 1) {
+          findings.add(
+              Finding.warning(
+                  node.name()
+                      + " has no other member among its seeds, so with an empty disk it would serve as a new, empty cluster until another calls it",
+                  "Put the peer addresses of all members into its cluster.seeds. A node reads its seeds when it starts."));
+        }
+      } else if (lacksSeed(node, survey)) {
         namesBySeeds.computeIfAbsent(seeds, any -> new ArrayList<>()).add(node.name());
       }
     }
-    List<Finding> findings = new ArrayList<>();
     namesBySeeds.forEach((seeds, names) ->
         findings.add(
             Finding.warning(

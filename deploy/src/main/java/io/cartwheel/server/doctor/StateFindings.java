@@ -46,6 +46,7 @@ final class StateFindings {
           SITE_REMOVED,
           SITE_OUTDATED,
           SITE_UNREACHABLE,
+          SITE_DIFFERS,
           SITE_LAGGING ->
           "sites";
       case HINTS_WAITING -> "hints";

@@ -18,7 +18,8 @@ final class GatewaySettings {
 
   /**
    * One loop keeps up with the clients of one machine, and needs two connections to each member.
-   * Some clients try only {@code ::1} for localhost.
+   * Some clients try only {@code ::1} for localhost. It counts all subscribers whatever the
+   * cluster's defaults.
    */
   private static final Map<String, String> DEFAULTS =
       Map.of(

@@ -21,13 +21,13 @@ final class KeyspaceSettingTable {
           clusterWide(
               choice(
                   "conflicts",
-                  "siblings",
-                  List.of("siblings", "newest"),
-                  "whether readers see all concurrent values or only the newest")),
+                  "tokens",
+                  List.of("tokens", "siblings", "newest"),
+                  "which concurrent values a plain read shows: all if one was written with a token, always all, or only the newest")),
           clusterWide(
               choice(
                   "consistency",
-                  "eventual",
+                  "transactional",
                   List.of("eventual", "transactional", "linearizable"),
                   "what the keys promise while nodes fail; a higher level fixes some other settings")),
           duration(
@@ -38,9 +38,9 @@ final class KeyspaceSettingTable {
               "time to live of a value that is set without one; 0 for none"),
           choice(
               "fsync",
-              "everysec",
+              "always",
               List.of("always", "everysec", "no"),
-              "when writes are synced to disk"),
+              "when writes are synced to disk; `everysec` for a cache"),
           choice(
               "durable-replicas",
               "all",

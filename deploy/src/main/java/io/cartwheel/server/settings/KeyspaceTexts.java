@@ -2,6 +2,7 @@ package io.cartwheel.server.settings;
 
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Database;
+import io.cartwheel.cluster.ring.Defaults;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.KeyspaceCheck;
 import io.cartwheel.cluster.ring.KeyspaceOptions;
@@ -19,7 +20,15 @@ final class KeyspaceTexts {
   /** Stands for the prefix of all keys. */
   static final String DEFAULT = "default";
 
-  private KeyspaceTexts() {}
+  /** Where {@link Defaults#EVENTUAL} differs from the table of settings. */
+  private static final Map<String, String> EVENTUAL_DEFAULTS =
+      Map.of("conflicts", "siblings", "fsync", "everysec", KeyspaceOptions.CONSISTENCY, "eventual");
+
+  private final Defaults clusterDefaults;
+
+  KeyspaceTexts(Defaults clusterDefaults) {
+    this.clusterDefaults = clusterDefaults;
+  }
 
   /** Whether a path is like {@code keyspaces.db1."cache:".n}. */
   static boolean isOfOneDatabase(List<String> path) {
@@ -36,7 +45,7 @@ final class KeyspaceTexts {
    * @param ofDatabases those of one database, by {@code dbN} and prefix
    * @param databases how many there are
    */
-  static Keyspaces parse(
+  Keyspaces parse(
       Map<String, Map<String, String>> byKeyspace,
       Map<List<String>, Map<String, String>> ofDatabases,
       int databases) {
@@ -83,51 +92,59 @@ final class KeyspaceTexts {
   }
 
   /**
-   * A consistency level overrides what is inherited or a default, and refuses any other setting
-   * that contradicts it. A cache that names no level is eventual, and inherits {@code conflicts =
-   * newest} from a higher one. Siblings lower no level here: released files name them under a
-   * higher default, and their keys must keep that level.
+   * A named consistency level overrides what is inherited or a default, and refuses any other
+   * setting that contradicts it. The default level yields to such a setting instead. A cache that
+   * names no level of its own is eventual, shows no siblings under a higher one, and syncs each
+   * write only if a file says so.
    *
+   * @param texts what the file names, here or in a default keyspace
    * @param named those of the texts that are not inherited
    */
-  private static Keyspace atLevel(
+  private Keyspace atLevel(
       int database, String name, Map<String, String> texts, Map<String, String> named) {
-    Keyspace given = keyspace(database, name, texts);
+    Map<String, String> filled =
+        new TreeMap<>(clusterDefaults == Defaults.SAFE ? Map.of() : EVENTUAL_DEFAULTS);
+    filled.putAll(texts);
+    Keyspace given = keyspace(database, name, filled);
+    if (given.isCache() && !texts.containsKey("fsync")) {
+      given = given.with(Keyspace.Fsync.EVERYSEC);
+    }
     Keyspace fixed = given.atLevel(given.consistency());
     if (!fixed.consistency().isTransactional()) {
       return fixed;
     }
     if (given.isCache() && !named.containsKey(KeyspaceOptions.CONSISTENCY)) {
-      Keyspace cache =
-          named.containsKey("conflicts") ? given : given.atLevel(Consistency.TRANSACTIONAL);
-      return cache.atLevel(Consistency.EVENTUAL);
+      boolean keepsConflicts =
+          named.containsKey("conflicts") || !texts.containsKey(KeyspaceOptions.CONSISTENCY);
+      return (keepsConflicts ? given : given.atLevel(Consistency.TRANSACTIONAL))
+          .atLevel(Consistency.EVENTUAL);
     }
-    Map<String, String> checked =
-        new TreeMap<>(
-            Map.of(
-                "n",
-                "" + fixed.n(),
-                "r",
-                "" + fixed.r(),
-                "w",
-                "" + fixed.w(),
-                "conflicts",
-                "newest",
-                "fsync",
-                "always",
-                KeyspaceOptions.CONSISTENCY,
-                fixed.consistency().word()));
+    if (!texts.containsKey(KeyspaceOptions.CONSISTENCY)) {
+      return KeyspaceCheck.ofLevel(given) == null ? fixed : given.atLevel(Consistency.EVENTUAL);
+    }
+    requireFit(fixed, name, named);
+    return fixed;
+  }
+
+  /**
+   * A sample file names every default, of this release or an earlier one; the level overrides
+   * those.
+   */
+  private static void requireFit(Keyspace fixed, String name, Map<String, String> named) {
+    Map<String, String> checked = fixed.texts();
+    checked.put(KeyspaceOptions.MAX_SIZE, "0");
     for (Setting setting : SettingTable.KEYSPACE) {
       String text = named.get(setting.name());
-      if (text != null && !text.equals(setting.defaultText())) {
+      if (text != null
+          && !text.equals(setting.defaultText())
+          && !text.equals(EVENTUAL_DEFAULTS.get(setting.name()))) {
         checked.put(setting.name(), text);
       }
     }
-    String refusal = KeyspaceCheck.ofLevel(keyspace(database, name, checked));
+    String refusal = KeyspaceCheck.ofLevel(keyspace(fixed.database(), name, checked));
     if (refusal != null) {
-      throw UserError.usage("setting " + path(database, name) + ": " + refusal);
+      throw UserError.usage("setting " + path(fixed.database(), name) + ": " + refusal);
     }
-    return fixed;
   }
 
   private static Keyspace keyspace(int database, String name, Map<String, String> texts) {

@@ -112,13 +112,13 @@ final class NodeSettingTable {
               "the version of Redis that INFO, HELLO and scripts announce; up to 8.4.0 is safe"),
           choice(
               "resp.pubsub-scope",
-              "node",
-              List.of("node", "cluster"),
-              "whose subscribers PUBSUB reports, except at the cluster port; a gateway's default is cluster"),
+              "cluster",
+              List.of("cluster", "node"),
+              "whose subscribers PUBSUB reports, except at the cluster port"),
           choice(
               "resp.client-list-scope",
-              "node",
-              List.of("node", "cluster"),
+              "cluster",
+              List.of("cluster", "node"),
               "whose connections CLIENT LIST shows and CLIENT KILL ID closes, except at the cluster port"),
           port("sentinel.port", "0", "port for clients of Redis Sentinel; 0 for none"),
           text(

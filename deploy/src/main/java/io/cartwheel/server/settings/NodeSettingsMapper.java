@@ -2,7 +2,7 @@ package io.cartwheel.server.settings;
 
 import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.node.NodeSettings;
-import io.cartwheel.cluster.ring.Keyspaces;
+import io.cartwheel.cluster.ring.FileKeyspaces;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.transport.handshake.PeerSecurity;
 import io.cartwheel.cluster.version.BlockLayout;
@@ -15,7 +15,7 @@ final class NodeSettingsMapper {
   private NodeSettingsMapper() {}
 
   static NodeSettings map(
-      SettingValues settings, Keyspaces keyspaces, long waitingBytes, PeerSecurity security) {
+      SettingValues settings, FileKeyspaces keyspaces, long waitingBytes, PeerSecurity security) {
     List<String> seeds = new ArrayList<>();
     settings.list("cluster.seeds").forEach(seed -> seeds.add(String.valueOf(seed)));
     return new NodeSettings(

@@ -2,6 +2,8 @@ package io.cartwheel.server.settings;
 
 import com.typesafe.config.ConfigUtil;
 import io.cartwheel.cluster.node.NodeSettings;
+import io.cartwheel.cluster.ring.Defaults;
+import io.cartwheel.cluster.ring.FileKeyspaces;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.SharedSettings;
 import io.cartwheel.cluster.transport.handshake.PeerSecurity;
@@ -15,10 +17,16 @@ import org.jspecify.annotations.Nullable;
 
 /** The settings of a node, checked one by one and together. Immutable. */
 public final class Settings extends SettingValues {
+  public static final String PUBSUB_SCOPE = "resp.pubsub-scope";
+  public static final String CLIENT_LIST_SCOPE = "resp.client-list-scope";
+
+  /** The settings beside those of keyspaces whose defaults are the cluster's. */
+  public static final List<String> SCOPES = List.of(PUBSUB_SCOPE, CLIENT_LIST_SCOPE);
+
   private final Map<String, String> texts;
   private final Set<String> overridden;
   private final EngineChoice engines;
-  private final Keyspaces keyspaces;
+  private final FileKeyspaces keyspaces;
 
   /**
    * Reads texts by path, as {@link SettingSources#texts} gives them.
@@ -60,8 +68,12 @@ public final class Settings extends SettingValues {
     }
     engines =
         new EngineChoice(text("storage.engine"), KeyspaceTexts.engines(byKeyspace), engineSettings);
-    keyspaces = KeyspaceTexts.parse(byKeyspace, ofDatabases, number("databases"));
-    SettingConstraints.check(this, keyspaces);
+    keyspaces =
+        new FileKeyspaces(
+            new KeyspaceTexts(Defaults.SAFE).parse(byKeyspace, ofDatabases, number("databases")),
+            new KeyspaceTexts(Defaults.EVENTUAL)
+                .parse(byKeyspace, ofDatabases, number("databases")));
+    SettingConstraints.check(this, keyspaces());
   }
 
   /** The same settings but for one. */
@@ -76,8 +88,18 @@ public final class Settings extends SettingValues {
     return overridden;
   }
 
+  /** As they would be in a new cluster. */
   public Keyspaces keyspaces() {
+    return keyspaces.withSafeDefaults();
+  }
+
+  public FileKeyspaces fileKeyspaces() {
     return keyspaces;
+  }
+
+  /** The value of one of the {@link #SCOPES} in a cluster with these defaults. */
+  public String scope(String name, Defaults defaults) {
+    return isGiven(name) || defaults == Defaults.SAFE ? text(name) : "node";
   }
 
   public EngineChoice engines() {
@@ -140,7 +162,7 @@ public final class Settings extends SettingValues {
   }
 
   public Map<String, String> shown() {
-    return shown(keyspaces);
+    return shown(keyspaces());
   }
 
   /**

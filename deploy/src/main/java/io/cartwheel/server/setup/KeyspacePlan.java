@@ -1,5 +1,6 @@
 package io.cartwheel.server.setup;
 
+import io.cartwheel.server.settings.Settings;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.typesafe.config.ConfigUtil;
@@ -20,14 +21,18 @@ import java.util.Set;
  * The keyspaces of a new cluster, as the options name them.
  *
  * @param level the consistency level of all other keys
+ * @param fsync of those keys; empty for a cluster from before 1.8.0, whose files must stay as they are
  * @param caches each as {@code PREFIX=SIZE}
  */
 public record KeyspacePlan(
-    String level, List<String> caches, List<String> eventual, List<String> linearizable) {
+    String level, String fsync, List<String> caches, List<String> eventual, List<String> linearizable) {
+ public static final List<String> FSYNC_MODES = List.of("always", "everysec");
+
   private static final long MIB = 1 << 20;
 
   /** The options that come closest to a member's keyspaces; the cluster itself keeps the rest. */
-  static KeyspacePlan of(Keyspaces keyspaces) {
+  static KeyspacePlan of(Settings member) {
+ Keyspaces keyspaces = member.keyspaces();
     List<String> caches = new ArrayList<>();
     List<String> eventual = new ArrayList<>();
     List<String> linearizable = new ArrayList<>();
@@ -43,8 +48,10 @@ public record KeyspacePlan(
         linearizable.add(one.prefix());
       }
     }
-    String level = keyspaces.at(Database.ALL, "").consistency().word();
-    return new KeyspacePlan(level, caches, eventual, linearizable);
+    Keyspace others = keyspaces.at(Database.ALL, "");
+    boolean isCurrent = member.isGiven("keyspaces.default.fsync") && (others.isLinearizable() || others.conflicts() == Keyspace.Conflicts.TOKENS);
+    String fsync = !isCurrent ? "" : others.fsync() == Keyspace.Fsync.ALWAYS ? "always" : "everysec";
+    return new KeyspacePlan(others.consistency().word(), fsync, caches, eventual, linearizable);
   }
 
   private static boolean isOption(String prefix) {
@@ -67,16 +74,17 @@ public record KeyspacePlan(
     }
     Set<String> seen = new HashSet<>();
     List<String> lines = new ArrayList<>();
-    // Every keyspace inherits "newest", so one that is added by hand shows no siblings either.
-    lines.add("default { consistency = " + parsedLevel().word() + ", conflicts = newest }");
+    // Every keyspace inherits conflicts, so one that is added by hand shows plain clients no siblings either.
+    lines.add("default { consistency = " + parsedLevel().word() + otherDefaults() + " }");
+    String unsynced = fsync.isEmpty() ? "" : ", fsync = everysec";
     for (String cache : caches) {
       int equals = cache.lastIndexOf('=');
       String size = size(cache, equals < 0 ? "" : cache.substring(equals + 1));
       String key = key("--cache", cache.substring(0, equals), seen);
-      lines.add(key + " { consistency = eventual, max-size = " + size + " }");
+      lines.add(key + " { consistency = eventual, max-size = " + size + unsynced + " }");
     }
     for (String prefix : eventual) {
-      lines.add(key("--eventual", prefix, seen) + " { consistency = eventual }");
+      lines.add(key("--eventual", prefix, seen) + " { consistency = eventual" + unsynced + " }");
     }
     for (String prefix : linearizable) {
       lines.add(key("--linearizable", prefix, seen) + " { consistency = linearizable }");
@@ -90,6 +98,17 @@ public record KeyspacePlan(
     } catch (IllegalArgumentException e) {
       throw refused("--consistency", level, "eventual, transactional, linearizable");
     }
+  }
+
+  private String otherDefaults() {
+    if (fsync.isEmpty()) {
+      return ", conflicts = newest";
+    } else if (parsedLevel() == Consistency.LINEARIZABLE && !fsync.equals("always")) {
+      throw refused("--fsync", fsync, "always, because the keys are linearizable");
+    } else if (!FSYNC_MODES.contains(fsync)) {
+      throw refused("--fsync", fsync, String.join(", ", FSYNC_MODES));
+    }
+    return ", conflicts = tokens, fsync = " + fsync;
   }
 
   private static String size(String cache, String text) {

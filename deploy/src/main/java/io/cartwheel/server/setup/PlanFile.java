@@ -22,7 +22,7 @@ final class PlanFile {
     # cartwheel init and rotate keep this file, and make the others from it. No node reads it.
     name = %s
     %sconsistency = %s
-    caches = %s
+    %scaches = %s
     eventual = %s
     linearizable = %s
     nodes = [
@@ -32,6 +32,9 @@ final class PlanFile {
             quoteString(plan.name()),
             credentials(plan.credentials()),
             quoteString(plan.keyspaces().level()),
+            plan.keyspaces().fsync().isEmpty()
+                ? ""
+                : "fsync = " + quoteString(plan.keyspaces().fsync()) + "\n",
             SettingsText.list(plan.keyspaces().caches()),
             SettingsText.list(plan.keyspaces().eventual()),
             SettingsText.list(plan.keyspaces().linearizable()),
@@ -75,6 +78,7 @@ final class PlanFile {
               stored.hasPath("history") ? History.of(stored.getConfig("history")) : History.NONE),
           new KeyspacePlan(
               stored.getString("consistency"),
+              stored.hasPath("fsync") ? stored.getString("fsync") : "",
               stored.getStringList("caches"),
               // Releases up to 1.6.0 wrote no such list.
               stored.hasPath("eventual") ? stored.getStringList("eventual") : List.of(),

@@ -89,7 +89,7 @@ public final class RecoveredPlan {
     return new ClusterPlan(
         settings.text("cluster.name"),
         isRotating ? settled.offeringSecret(managed.secret()) : settled,
-        KeyspacePlan.of(settings.keyspaces()),
+        KeyspacePlan.of(settings),
         nodes);
   }
 }

@@ -1,6 +1,6 @@
 /**
- * {@code cartwheel init}: turns a list of hosts into settings files and certificates for the
- * recommended setup. It opens no connection and resolves no name, so it can run on any machine.
+ * {@code cartwheel init}: turns a list of hosts into settings files and certificates for each
+ * machine. It opens no connection and resolves no name, so it can run on any machine.
  *
  * <p>May import {@code settings}, {@code support}, {@code tls} and the cluster's {@code ring}.
  * Start with {@link io.cartwheel.server.setup.SetupDirectory}.

@@ -58,7 +58,7 @@ class CliTest {
           server -host            | option '-h'; allowed: --config FILE, -Dkey=value, --check, --check-start, --help
           server -Dpass secret    | an argument belongs to no option; allowed: --config FILE, -Dkey=value, --check, --check-start, --help
           server --config         | option --config has no value
-          local --frob            | option '--frob'; allowed: --recommended, --nodes N, --port PORT, --dir DIR, --standalone, --sentinel, --tls, --consistency LEVEL, --sites N, --gateway PORT, --help
+          local --frob            | option '--frob'; allowed: --recommended, --nodes N, --port PORT, --dir DIR, --standalone, --sentinel, --tls, --consistency LEVEL, --fsync MODE, --sites N, --gateway PORT, --help
           local --nodes           | option --nodes has no value
           local --nodes 0         | option --nodes is '0'; allowed: a whole number from 1 to 9
           local --nodes -1        | option --nodes is '-1'; allowed: a whole number from 1 to 9

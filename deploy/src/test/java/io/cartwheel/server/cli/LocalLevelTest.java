@@ -39,13 +39,13 @@ class LocalLevelTest {
       textBlock =
           """
           # data        | files                     | option        | level         | note
-                        | none none                 |               | eventual      |
+                        | none none                 |               | transactional |
                         | none none                 | linearizable  | linearizable  |
-                        | transactional none        |               | transactional | the keys are transactional, the level of this directory
-          eventual      | none none                 |               | eventual      |
+                        | transactional none        |               | transactional |
+          eventual      | none none                 |               | eventual      | the keys are eventual, the level of this directory
           eventual      | none none                 | eventual      | eventual      |
           transactional | none none                 | transactional | transactional |
-          transactional | none none                 |               | transactional | the keys are transactional, the level of this directory
+          transactional | none none                 |               | transactional |
           transactional | transactional none        | transactional | transactional |
           transactional | eventual eventual         |               | eventual      | the keys change from transactional to eventual, as the nodes' settings files say; RING KEYSPACE STATUS shows the progress
           eventual      | linearizable linearizable | linearizable  | linearizable  | the keys change from eventual to linearizable, as the nodes' settings files say; RING KEYSPACE STATUS shows the progress
@@ -57,7 +57,8 @@ class LocalLevelTest {
       String level,
       @Nullable String note)
       throws IOException {
-    LocalLevel.Choice choice = cluster(named, stored(data)).choose(wish(option), EVENTUAL);
+    LocalLevel.Choice choice =
+        cluster(named, stored(data)).choose(wish(option), Consistency.TRANSACTIONAL);
     choice.writeToFiles();
 
     assertEquals(note, choice.note());

@@ -228,8 +228,32 @@ class DoctorTest {
   }
 
   @Test
-  void founderWithoutSeeds_andMemberThatDoesNotTell_giveNoFinding() {
-    nodes.get("a").info.put("seed_nodes", "");
+  void founderWithoutSeeds_isNamed() {
+    nodes.get("a").settings.put("cluster.seeds", "");
+    assertFindings("members WARNING a has no other member among its seeds");
+  }
+
+  @Test
+  void clusterWithTheDefaultsOfAnEarlierRelease_isToldTheCure() {
+    nodes
+        .values()
+        .forEach(node -> {
+          node.info.put("defaults", "eventual");
+          node.settings.put(
+              "keyspaces.default", "n=3 r=2 w=2 conflicts=siblings default-ttl=0ms fsync=everysec");
+        });
+
+    Finding finding = Doctor.examineKeyspaces(survey()).getFirst();
+
+    assertEquals(Finding.Severity.WARNING, finding.severity());
+    String advice = finding.advice();
+    assertTrue(
+        advice.endsWith("set default consistency transactional conflicts tokens fsync always"),
+        advice);
+  }
+
+  @Test
+  void memberThatDoesNotTellWhoItsSeedsAre_givesNoFinding() {
     nodes.get("b").settings.put("cluster.seeds", "gone:1");
     assertFindings();
   }
@@ -287,6 +311,7 @@ class DoctorTest {
     node.ring.put("name", name);
     node.info.put("node_name", name);
     node.settings.put("keyspaces.default", "n=3 r=2 w=2");
+    node.settings.put("cluster.seeds", "a:1,b:1,c:1");
     nodes.put(name, node);
     return node;
   }

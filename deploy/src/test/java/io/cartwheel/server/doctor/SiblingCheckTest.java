@@ -18,7 +18,8 @@ class SiblingCheckTest {
                   "keyspaces.cache.max-size", "1mb",
                   "keyspaces.\"it's $x\".r", "1",
                   "keyspaces.db2.job.conflicts", "siblings"))
-          .keyspaces();
+          .fileKeyspaces()
+          .withEventualDefaults();
 
   @Test
   void cure_isOneThatTheKeyspaceAllows() {

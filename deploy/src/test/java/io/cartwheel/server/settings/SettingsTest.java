@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.ring.Consistency;
+import io.cartwheel.cluster.ring.FileKeyspaces;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.transport.handshake.PeerSecurity;
@@ -14,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,7 +37,8 @@ class SettingsTest {
     assertEquals("127.0.0.1:16379", settings.peerAnnounce());
     Keyspace keyspace = settings.keyspaces().of(new Key("any".getBytes(StandardCharsets.UTF_8)));
     assertEquals(
-        new Keyspace("", 3, 2, 2, Keyspace.Conflicts.SIBLINGS, 0, Keyspace.Fsync.EVERYSEC),
+        new Keyspace("", 3, 2, 2, Keyspace.Conflicts.TOKENS, 0, Keyspace.Fsync.ALWAYS)
+            .atLevel(Consistency.TRANSACTIONAL),
         keyspace);
     assertEquals(
         16 << 20, settings.toNodeSettings(1 << 20, NO_SECRET).limits().maxValueSizeBytes());
@@ -122,7 +126,7 @@ class SettingsTest {
         settings.keyspaces().of(new Key("session:1".getBytes(StandardCharsets.UTF_8)));
     assertEquals(
         new Keyspace(
-            "session:", 5, 3, 2, Keyspace.Conflicts.NEWEST, 1_800_000, Keyspace.Fsync.EVERYSEC),
+            "session:", 5, 3, 2, Keyspace.Conflicts.NEWEST, 1_800_000, Keyspace.Fsync.ALWAYS),
         session);
     assertEquals(
         1, settings.keyspaces().of(new Key("session:xy".getBytes(StandardCharsets.UTF_8))).w());
@@ -137,7 +141,7 @@ class SettingsTest {
             "keyspaces.db1.\"c:\".r=1");
 
     assertEquals(
-        new Keyspace(1, "c:", 3, 1, 3, Keyspace.Conflicts.SIBLINGS, 1_000, Keyspace.Fsync.EVERYSEC),
+        new Keyspace(1, "c:", 3, 1, 3, Keyspace.Conflicts.TOKENS, 1_000, Keyspace.Fsync.ALWAYS),
         settings.keyspaces().of(new Key(1, new byte[] {'c', ':'})));
     assertEquals(0, settings.keyspaces().of(new Key(2, new byte[] {'c', ':'})).defaultTtlMillis());
     assertTrue(settings.shown().get("keyspaces.db1.default").contains("default-ttl=1000ms"));
@@ -154,6 +158,7 @@ class SettingsTest {
     Settings settings =
         overrides(
             "keyspaces.default.durable-replicas=1",
+            "keyspaces.default.fsync=everysec",
             "keyspaces.\"money:\".fsync=always",
             "keyspaces.\"stock:\".fsync=always",
             "keyspaces.\"stock:\".durable-replicas=all");
@@ -161,7 +166,7 @@ class SettingsTest {
     assertEquals(Keyspace.Fsync.ONE, fsync(settings, "money:1"));
     assertEquals(Keyspace.Fsync.ALWAYS, fsync(settings, "stock:1"));
     assertEquals(
-        "n=3 r=2 w=2 conflicts=siblings default-ttl=0ms fsync=always durable-replicas=1",
+        "n=3 r=2 w=2 conflicts=tokens default-ttl=0ms fsync=always durable-replicas=1 consistency=transactional",
         settings.shown().get("keyspaces.\"money:\""));
   }
 
@@ -185,7 +190,7 @@ class SettingsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "max-size=1mb, r=2, newest, eventual",
+    "max-size=1mb, r=2, tokens, eventual",
     "max-size=1mb, conflicts=siblings, siblings, eventual",
     "consistency=eventual, conflicts=siblings, siblings, eventual",
     "max-size=0, conflicts=siblings, newest, transactional"
@@ -202,6 +207,29 @@ class SettingsTest {
 
     assertEquals(conflicts, keyspace.texts().get("conflicts"));
     assertEquals(level, keyspace.consistency().word());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "n=3, transactional tokens always, eventual siblings everysec",
+    "conflicts=siblings, eventual siblings always, eventual siblings everysec",
+    "conflicts=newest, transactional newest always, eventual newest everysec",
+    "w=1, eventual tokens always, eventual siblings everysec",
+    "max-size=1mb, eventual tokens everysec, eventual siblings everysec",
+    "consistency=transactional, transactional tokens always, transactional newest everysec"
+  })
+  void unnamedSettings_dependOnTheReleaseThatFoundedTheCluster(
+      String named, String inNew, String inOld) {
+    FileKeyspaces file = overrides("keyspaces.a." + named).fileKeyspaces();
+
+    assertEquals(inNew, promisesOf(file.withSafeDefaults().at(0, "a")));
+    assertEquals(inOld, promisesOf(file.withEventualDefaults().at(0, "a")));
+  }
+
+  private static String promisesOf(Keyspace keyspace) {
+    return "%s %s %s"
+        .formatted(keyspace.consistency(), keyspace.conflicts(), keyspace.fsync())
+        .toLowerCase(Locale.ROOT);
   }
 
   private static Keyspace.Fsync fsync(Settings settings, String key) {
@@ -315,7 +343,7 @@ class SettingsTest {
     assertFalse(settings.shown().toString().contains("hunter2"));
     assertEquals("a:1,b:2", settings.shown().get("cluster.seeds"));
     assertEquals(
-        "n=3 r=2 w=2 conflicts=siblings default-ttl=0ms fsync=everysec",
+        "n=3 r=2 w=2 conflicts=tokens default-ttl=0ms fsync=always consistency=transactional",
         settings.shown().get("keyspaces.default"));
   }
 

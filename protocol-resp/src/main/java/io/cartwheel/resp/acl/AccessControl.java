@@ -39,6 +39,7 @@ public final class AccessControl {
       SystemDatabase system,
       BooleanSupplier servesData,
       boolean isGateway,
+      PeerProtection protection,
       Clock clock,
       MetricRegistry metrics) {}
 
@@ -49,8 +50,11 @@ public final class AccessControl {
     this.settings = settings;
     this.users = new Users(settings, catalog);
     this.store = new UserStore(users, catalog, ports.clock, ports.servesData);
-    this.gateway = ports.isGateway ? new GatewayLogins(users, store, settings) : null;
-    this.changes = new UserChanges(ports.system, store, this::context, ports.clock, gateway);
+    this.gateway =
+        ports.isGateway ? new GatewayLogins(users, store, settings, ports.protection) : null;
+    this.changes =
+        new UserChanges(
+            ports.system, store, this::context, ports.clock, gateway, this::refusalToClose);
     for (Denial.Reason reason : Denial.Reason.values()) {
       ports.metrics.counter(DENIED + reason.word());
     }
@@ -71,7 +75,7 @@ public final class AccessControl {
       throw new IllegalStateException("cannot use aclfile: " + e.getMessage(), e);
     }
     if (gateway != null) {
-      ports.system.listen(gateway::warnIfExposed);
+      ports.system.listen(gateway::onUsersChanged);
     }
     if (file != null && gateway == null && !store.stored().isUnused()) {
       LOG.info("the users are the cluster's; ACL LOAD replaces them with those of {}", file);
@@ -118,8 +122,22 @@ public final class AccessControl {
     return store;
   }
 
+  /** Whether the users are as recent as a majority's, and a gateway knows its members' logins. */
+  boolean areLoginsLoaded() {
+    return store.isLoaded() && (gateway == null || gateway.areKnown());
+  }
+
   public UserChanges changes() {
     return changes;
+  }
+
+  public PeerProtection protection() {
+    return ports.protection;
+  }
+
+  /** Why clients must not be made to log in; null if they may, or have to already. */
+  public @Nullable String refusalToClose() {
+    return users.isOpen() ? ports.protection.refusalOfFirstPassword() : null;
   }
 
   /** Null at a member. */

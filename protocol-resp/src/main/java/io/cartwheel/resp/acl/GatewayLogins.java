@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The members' {@link Logins} at a gateway. The gateway accepts them if it has none of its own, and
+ * The members' {@link Logins} at a gateway. The gateway demands them if it has none of its own, and
  * builds each change of the users on them, so that its own never become the cluster's. Safe for use
  * by all threads.
  */
@@ -29,12 +29,25 @@ public final class GatewayLogins {
   /** Empty until a member has sent them. */
   private volatile List<Logins> members = List.of();
 
+  private final PeerProtection protection;
+
+  /** The default user of each member that demands a login. */
+  private volatile List<User> closed = List.of();
+
+  private volatile boolean areKnown;
   private boolean wasExposed;
 
-  GatewayLogins(Users users, UserStore store, Supplier<AclSettings> settings) {
+  GatewayLogins(
+      Users users, UserStore store, Supplier<AclSettings> settings, PeerProtection protection) {
+    this.protection = protection;
     this.users = users;
     this.store = store;
     this.settings = settings;
+    users.demand(this::demanded);
+  }
+
+  private List<User> demanded() {
+    return closed.isEmpty() || protection.isEnforced() ? closed : List.of();
   }
 
   /** Takes each member's {@link AccessControl#encodeLogins}. */
@@ -46,6 +59,7 @@ public final class GatewayLogins {
       members = List.of();
     }
     review();
+    areKnown = true;
   }
 
   /** Catches up with a change of the members' logins, or of this gateway's password. */
@@ -54,23 +68,22 @@ public final class GatewayLogins {
     if (own.file() == null) {
       store.setInitial(own.requirepass().acceptAny() ? namedFileUsers() : Map.of());
     }
-    warnIfExposed();
+    onUsersChanged();
   }
 
-  synchronized void warnIfExposed() {
-    boolean isExposed =
-        store.hasCopy()
-            && users.isOpen()
-            && defaultUsers().anyMatch(user -> !user.isEnabled() || !user.passwords().acceptAny());
+  synchronized void onUsersChanged() {
+    closed = defaultUsers().filter(user -> !user.isOpenAt(Passwords.ANY)).toList();
+    boolean isExposed = store.hasCopy() && users.isOpen() && !closed.isEmpty();
     if (isExposed && !wasExposed) {
       log.warn(
-          "this gateway serves clients without a password, although the members ask for one; set requirepass or aclfile as at the members");
+          "this gateway serves clients without a password, although the members ask for one; have them log in, because that ends when the upgrade is finalized");
     }
     wasExposed = isExposed;
   }
 
   /**
-   * The users of the most common file, except for default, whose password would lock clients out.
+   * The users of the most common file. Until the upgrade is finalized that leaves out default,
+   * whose password would lock clients out.
    */
   private Map<String, User> namedFileUsers() {
     List<Logins> all = members;
@@ -82,8 +95,15 @@ public final class GatewayLogins {
             Comparator.comparingLong(
                 file -> all.stream().filter(one -> one.hasFileUsers(file)).count()))
         .ifPresent(named::putAll);
-    named.remove(User.DEFAULT_NAME);
+    if (!protection.isEnforced()) {
+      named.remove(User.DEFAULT_NAME);
+    }
     return named;
+  }
+
+  /** Whether a member has sent its logins. */
+  boolean areKnown() {
+    return areKnown;
   }
 
   /** Whether the default user has this password at some member. */

@@ -37,9 +37,10 @@ public final class Login {
   }
 
   private void confirm(String hash) {
-    boolean isLoaded = acl.store().isLoaded();
+    boolean isLoaded = acl.areLoginsLoaded();
     User user = account.user();
-    if (user != confirmedAgainst && !stillAdmits(user, hash)) {
+    if ((user != confirmedAgainst && !stillAdmits(user, hash))
+        || (account == acl.users().defaultAccount() && !acl.users().meetsDemands(hash))) {
       become(acl.users().defaultAccount());
       isAuthenticated = false;
     } else if (isLoaded) {
@@ -56,7 +57,7 @@ public final class Login {
 
   /** Logs in, and returns whether that has worked. If not, the connection stays who it was. */
   public boolean authenticate(String name, byte[] password) {
-    boolean isLoaded = acl.store().isLoaded();
+    boolean isLoaded = acl.areLoginsLoaded();
     Account found = acl.authenticate(name, password, origin);
     if (found != null) {
       become(found);
@@ -75,7 +76,7 @@ public final class Login {
 
   /** Makes the connection what a new one is. */
   public void reset() {
-    boolean isLoaded = acl.store().isLoaded();
+    boolean isLoaded = acl.areLoginsLoaded();
     become(acl.users().defaultAccount());
     isAuthenticated = acl.users().isOpen();
     unconfirmedHash = isAuthenticated && !isLoaded ? "" : null;

@@ -164,4 +164,9 @@ public record User(
   public boolean isBuiltIn() {
     return hasSameRules(DEFAULT);
   }
+
+  /** Whether anybody can log in as this user, at a node with this {@code requirepass}. */
+  boolean isOpenAt(Passwords requirepass) {
+    return isEnabled() && passwords().given(requirepass).acceptAny();
+  }
 }

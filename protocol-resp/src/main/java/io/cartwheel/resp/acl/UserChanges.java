@@ -24,6 +24,7 @@ public final class UserChanges {
   private final UserStore store;
   private final Supplier<RuleContext> context;
   private final Clock clock;
+  private final Supplier<@Nullable String> refusalToClose;
 
   /** Null at a member. */
   private final @Nullable GatewayLogins gateway;
@@ -50,7 +51,9 @@ public final class UserChanges {
       UserStore store,
       Supplier<RuleContext> context,
       Clock clock,
-      @Nullable GatewayLogins gateway) {
+      @Nullable GatewayLogins gateway,
+      Supplier<@Nullable String> refusalToClose) {
+    this.refusalToClose = refusalToClose;
     this.system = system;
     this.store = store;
     this.context = context;
@@ -147,6 +150,16 @@ public final class UserChanges {
         contents -> draft.changesOf(edit, contents), result -> done.accept(draft.outcome(result)));
   }
 
+  private void requireProtection(@Nullable User newDefault) throws RuleException {
+    String refusal =
+        newDefault == null || newDefault.isOpenAt(context.get().settings().requirepass())
+            ? null
+            : refusalToClose.get();
+    if (refusal != null) {
+      throw new RuleException(refusal);
+    }
+  }
+
   /** One change, from its edit to its outcome. On the system database's loop. */
   private final class Draft {
     final Map<String, User> before = new TreeMap<>();
@@ -171,6 +184,7 @@ public final class UserChanges {
         before.putAll(all);
         before.putAll(stored.users());
         edit.apply(this);
+        requireProtection(put.get(User.DEFAULT_NAME));
       } catch (RuleException e) {
         refusal = Outcome.refused(e.getMessage());
         return List.of();

@@ -1,6 +1,7 @@
 package io.cartwheel.resp.acl;
 
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -16,6 +17,8 @@ public final class Users {
   /** Replaced as a whole, never changed. */
   private volatile NavigableMap<String, Account> accounts =
       new TreeMap<>(Map.of(User.DEFAULT_NAME, defaultAccount));
+
+  private volatile Supplier<List<User>> demanded = List::of;
 
   Users(Supplier<AclSettings> settings, CommandCatalog catalog) {
     this.catalog = catalog;
@@ -37,8 +40,20 @@ public final class Users {
 
   /** Whether a client that does not log in is the default user. */
   public boolean isOpen() {
-    User user = defaultAccount.user();
-    return user.isEnabled() && user.passwords().given(settings.get().requirepass()).acceptAny();
+    return defaultAccount.user().isOpenAt(settings.get().requirepass()) && demanded.get().isEmpty();
+  }
+
+  /** Makes an open default user take only the passwords of these, while there are any. */
+  void demand(Supplier<List<User>> ofMembers) {
+    demanded = ofMembers;
+  }
+
+  /** Whether the members would take this password of the default user, where this node is open. */
+  boolean meetsDemands(String hash) {
+    List<User> all = demanded.get();
+    return all.isEmpty()
+        || !defaultAccount.user().isOpenAt(settings.get().requirepass())
+        || all.stream().anyMatch(user -> user.isEnabled() && user.passwords().accept(hash));
   }
 
   /** The account of a name and password; null if they are wrong, or the user is disabled. */
@@ -56,7 +71,9 @@ public final class Users {
     }
     Account account = find(name);
     User user = account == null ? User.NOBODY : account.user();
-    return user.passwords().given(now.requirepass()).accept(hash) && user.isEnabled()
+    return user.passwords().given(now.requirepass()).accept(hash)
+            && user.isEnabled()
+            && (account != defaultAccount || meetsDemands(hash))
         ? account
         : null;
   }

@@ -145,6 +145,9 @@ public interface ServerConfig {
   /** Whether a restart would undo a change of {@code cluster.secret}. */
   boolean hasUnsavedSecret();
 
+  /** Whether a node that knows no secret can connect to this one. */
+  boolean acceptsPeersWithoutSecret();
+
   /** Fields of INFO that tell which credentials and seeds the node has, but reveal no secret. */
   Map<String, String> setupFields();
 

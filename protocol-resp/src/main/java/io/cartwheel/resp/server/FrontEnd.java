@@ -4,6 +4,7 @@ import io.cartwheel.cluster.environment.ChannelLoop;
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.memory.MemoryUse;
 import io.cartwheel.resp.acl.AccessControl;
+import io.cartwheel.resp.acl.PeerProtection;
 import io.cartwheel.resp.command.CommandTable;
 import io.cartwheel.resp.command.FunctionStore;
 import io.cartwheel.resp.command.Rights;
@@ -157,6 +158,7 @@ public final class FrontEnd {
                 backend.system(),
                 () -> backend.ring().ownership() != null,
                 backend.ring().isGateway(),
+                PeerProtection.of(backend.ring(), backend.config()::acceptsPeersWithoutSecret),
                 backend.clock(),
                 backend.metrics()),
             Rights.catalogOf(commands),

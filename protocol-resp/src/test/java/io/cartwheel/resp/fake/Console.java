@@ -1,5 +1,7 @@
 package io.cartwheel.resp.fake;
 
+import io.cartwheel.resp.acl.PeerProtection;
+import io.cartwheel.cluster.format.DataFormat;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.codahale.metrics.MetricRegistry;
@@ -367,7 +369,7 @@ public final class Console implements Services {
   @Override
   public AccessControl acl() {
     return new AccessControl(
-        new AccessControl.Ports(new LocalSystemDatabase(), () -> true, false, clock, metrics),
+        new AccessControl.Ports(new LocalSystemDatabase(), () -> true, false, new PeerProtection(DataFormat.SUPPORTED::newest, () -> false), clock, metrics),
         Rights.catalogOf(commands),
         () -> AclSettings.DEFAULT);
   }

@@ -60,6 +60,11 @@ public class FakeConfig implements ServerConfig {
   }
 
   @Override
+  public boolean acceptsPeersWithoutSecret() {
+    return false;
+  }
+
+  @Override
   public Map<String, String> all() {
     Map<String, String> all = new TreeMap<>(shown);
     all.put("maxclients", Integer.toString(maxClients));

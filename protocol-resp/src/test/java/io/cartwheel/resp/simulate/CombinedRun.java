@@ -175,6 +175,10 @@ final class CombinedRun {
       site.setKeyspace(
           prefix, "CONSISTENCY", "eventual", "CONFLICTS", "newest", "FSYNC", "everysec");
     }
+    if (combination.has(Feature.KEYSPACE_CHANGES) && !site.isLinearizable()) {
+      // The default keyspace can become linearizable, which takes no tokens.
+      site.setKeyspace(CartWorkload.PREFIX, "CONSISTENCY", combination.level().word());
+    }
     if (combination.has(Feature.CACHES)) {
       site.setKeyspace(SessionWorkload.CACHE, cacheScope(), "MAX-SIZE", CACHE_BYTES);
     }
@@ -210,6 +214,9 @@ final class CombinedRun {
       workloads.add(
           new InDatabase(
               first.any(databases), expires ? LeaseWorkload::new : VersionWorkload::new));
+    }
+    if (!first.isLinearizable()) {
+      workloads.add(new InDatabase(first.any(databases), CartWorkload::new));
     }
     if (combination.takesPoints()) {
       workloads.add(new InDatabase(0, PointWorkload::new));

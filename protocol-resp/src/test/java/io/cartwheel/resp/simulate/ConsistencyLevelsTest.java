@@ -171,7 +171,8 @@ class ConsistencyLevelsTest {
   }
 
   @Test
-  void writeWithAToken_isRefused() {
+  void writeWithAToken_isRefusedUnderConflictsNewest() {
+    simulation.setKeyspace("default", "CONFLICTS", "newest");
     ask("SET k old");
     String token =
         simulation.query("GET", "k", "CONTEXT").texts().stream()

@@ -1,5 +1,6 @@
 package io.cartwheel.resp.simulate;
 
+import io.cartwheel.cluster.ring.FileKeyspaces;
 import io.cartwheel.cluster.kit.FakeEventLoop;
 import io.cartwheel.cluster.kit.SimulatedDisk;
 import io.cartwheel.cluster.kit.SimulatedMachine;
@@ -311,7 +312,7 @@ final class SimulatedNode extends SimulatedMachine<SimulatedDisk> {
     return new NodeSettings(
         "simulated",
         partitions,
-        keyspaces,
+        FileKeyspaces.of(keyspaces),
         self(),
         peering(seeds, autoJoins),
         timeouts,

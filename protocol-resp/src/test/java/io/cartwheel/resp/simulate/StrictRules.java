@@ -319,6 +319,15 @@ abstract class StrictRules extends StrictScenario {
   }
 
   @Test
+  void streamIds_areThoseOfRedis_withoutTheFirstOwner() {
+    losses.clear();
+    kill(a);
+    simulation.time.advanceMillis(LONG_MILLIS);
+
+    assertEquals("5-0", ask(executor, "XADD", "{" + key + "}stream", "5-*", "job", "x"));
+  }
+
+  @Test
   void scansAndCounts_passOverNoKeyWithoutAMajority() {
     kill(a, b);
 

@@ -55,10 +55,14 @@ public final class GatewayReads {
     return size;
   }
 
-  /** Reads a key in either way. A read of ranges needs no content, and so no owner's disk. */
+  /**
+   * Reads a key in either way. A read of ranges needs no content, and so no owner's disk. One for a
+   * token may lower its quorum, which bulk reads cannot.
+   */
   public void get(GetRequest request, Consumer<Result<Reading>> done) {
     if (shard.ring().isOutside()
         && request.ranges() == null
+        && !(request.wantsToken() && request.r() != 0)
         && request.entry() instanceof Key key) {
       read(
           key,

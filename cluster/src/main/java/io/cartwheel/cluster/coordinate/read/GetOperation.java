@@ -39,6 +39,7 @@ public final class GetOperation {
   private final RequestShard shard;
   private final EntryId entry;
   private final int r;
+  private final boolean wantsToken;
   private final Keyspace keyspace;
   private final Consumer<Result<Reading>> done;
   private final Deadline deadline;
@@ -59,6 +60,7 @@ public final class GetOperation {
     this.shard = shard;
     this.entry = request.entry();
     this.r = request.r();
+    this.wantsToken = request.wantsToken();
     this.ranges = request.ranges();
     this.keyspace = shard.ring().keyspaces().of(entry);
     this.done = done;
@@ -99,7 +101,7 @@ public final class GetOperation {
   }
 
   public void start() {
-    KeyReplicas key = KeyReplicas.of(shard.ring(), entry);
+    KeyReplicas key = lookUp();
     Quorum quorum = key.policy().read(r);
     Row own = currentRow(key.owners());
     if (own != null && own.mayExpire()) {
@@ -110,6 +112,11 @@ public final class GetOperation {
     } else if (own == null || !confirm(key, own, quorum)) {
       gather();
     }
+  }
+
+  private KeyReplicas lookUp() {
+    KeyReplicas key = KeyReplicas.of(shard.ring(), entry);
+    return wantsToken ? key.forToken() : key;
   }
 
   /** A large value may be evicted meanwhile, and no budget would count it. So it is not held. */
@@ -163,7 +170,7 @@ public final class GetOperation {
   private void gather() {
     readTime = shard.hybrid().now();
     askedMillis = shard.hybrid().expiry().nowMillis();
-    KeyReplicas key = KeyReplicas.of(shard.ring(), entry);
+    KeyReplicas key = lookUp();
     QuorumRead.Plan plan = QuorumRead.Plan.forClient(key.policy().read(r), deadline);
     new RowQuorumRead(shard, key, plan, true, this::onGathered).start(ranges);
   }
@@ -267,10 +274,9 @@ public final class GetOperation {
   }
 
   static Reading show(RequestShard shard, Keyspace keyspace, Row row, long askedMillis) {
-    boolean newest = keyspace.conflicts() == Keyspace.Conflicts.NEWEST;
     long nowMillis = row.mayExpire() ? shard.hybrid().expiry().nowMillis() : 0;
     // A later write was live when it was made, so its timestamp need not be trusted here.
-    Reading reading = Reading.of(row, newest, Math.min(askedMillis, nowMillis));
+    Reading reading = Reading.of(row, keyspace.showsNewest(row), Math.min(askedMillis, nowMillis));
     shard.metrics().siblingsPerRead.update(reading.live().size());
     return row.mayExpire() ? reading.at(ReadInstant.of(row, askedMillis, nowMillis)) : reading;
   }

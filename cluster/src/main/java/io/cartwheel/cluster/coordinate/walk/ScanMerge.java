@@ -37,7 +37,9 @@ final class ScanMerge {
    * @param mayHide whether a replica may have left a tombstone of the key out of its page
    */
   record Rules(
-      Predicate<EntryId> newest, Predicate<Reading> wanted, BiPredicate<NodeName, Key> mayHide) {}
+      BiPredicate<EntryId, Row> newest,
+      Predicate<Reading> wanted,
+      BiPredicate<NodeName, Key> mayHide) {}
 
   private static final class Merged {
     final Key key;
@@ -66,7 +68,7 @@ final class ScanMerge {
     int disputed = 0;
     for (Merged merged : rowsBefore(until, pages)) {
       Key key = merged.key;
-      Reading shown = Reading.of(merged.row, rules.newest.test(key), nowMillis);
+      Reading shown = Reading.of(merged.row, rules.newest.test(key, merged.row), nowMillis);
       boolean isLive = shown.exists() || merged.row.liveCount(nowMillis) > 0;
       if (isLive && isDisputed(key, merged, pages, rules)) {
         until = disputed++ == 0 ? StorageKey.of(key) : until;

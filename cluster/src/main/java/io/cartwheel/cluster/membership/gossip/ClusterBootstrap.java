@@ -59,7 +59,7 @@ public final class ClusterBootstrap {
   private @Nullable PartitionTable table;
 
   /** Those of the configuration file until there is a table. */
-  private KeyspaceChange keyspaces;
+  private volatile KeyspaceChange keyspaces;
 
   /** Null unless this node is a copy that belongs to no cluster yet. */
   private @Nullable RestoreElection election;
@@ -74,7 +74,7 @@ public final class ClusterBootstrap {
 
   /**
    * @param seeds {@code host:port} of all members, with or without this node
-   * @param configured the keyspaces of a cluster that this node founds
+   * @param configured the keyspaces of a ring that has stored none
    */
   public ClusterBootstrap(
       Member self, List<String> seeds, int partitions, Keyspaces configured, FoundingGuard guard) {
@@ -339,6 +339,11 @@ public final class ClusterBootstrap {
 
   public KeyspaceChange keyspaces() {
     return keyspaces;
+  }
+
+  /** Sets the keyspaces of the ring that this node has just founded. */
+  public void foundWith(KeyspaceChange first) {
+    keyspaces = first;
   }
 
   /** Merges a change of the keyspaces; returns whether it was news. */

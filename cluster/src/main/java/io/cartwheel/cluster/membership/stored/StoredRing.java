@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.membership.stored;
 
 import io.cartwheel.cluster.environment.Memory;
+import io.cartwheel.cluster.ring.FileKeyspaces;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.Ownership;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +13,7 @@ public record StoredRing(Ownership ownership, Keyspaces keyspaces, int members) 
    *
    * @param configured the keyspaces of its configuration file
    */
-  public static @Nullable StoredRing read(Memory memory, Keyspaces configured) {
+  public static @Nullable StoredRing read(Memory memory, FileKeyspaces file) {
     DirectoryOwner owner = DirectoryOwner.stored(memory);
     PersistedRingState ring = RingNotes.read(memory);
     if (owner == null || ring == null) {
@@ -20,7 +21,9 @@ public record StoredRing(Ownership ownership, Keyspaces keyspaces, int members) 
     }
     return new StoredRing(
         new Ownership(owner.name(), ring.table(), ring.members()),
-        ring.keyspaces() == null ? configured : ring.keyspaces().inEffect(configured),
+        ring.keyspaces() == null
+            ? file.withEventualDefaults()
+            : ring.keyspaces().inEffect(file.under(ring.keyspaces().defaults())),
         ring.members().size());
   }
 }

@@ -10,7 +10,6 @@ import io.cartwheel.cluster.ring.ConflictPage;
 import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
-import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Position;
 import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.shard.Shard;
@@ -117,7 +116,7 @@ public final class ConflictIndex implements RowListener, Summarizer {
     if (row.count() < 2 || key.database() == Database.SYSTEM) {
       return NO_CONFLICT;
     }
-    boolean newest = shard.ring().keyspaces().of(key).conflicts() == Keyspace.Conflicts.NEWEST;
+    boolean newest = shard.ring().keyspaces().of(key).showsNewest(row);
     long[] ends =
         Reading.of(row, newest, nowMillis()).live().stream()
             .mapToLong(Sibling::expiryMillis)

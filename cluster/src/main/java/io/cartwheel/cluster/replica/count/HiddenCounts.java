@@ -5,7 +5,6 @@ import io.cartwheel.cluster.replica.rows.RowSurvey;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.KeyCount;
-import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.version.HiddenValues;
@@ -32,8 +31,7 @@ final class HiddenCounts implements RowListener, RowSurvey.Surveyor {
     private long hiddenUntil(EntryId key, Row row) {
       return row.count() > 1
               && key instanceof Key
-              && HiddenValues.haveAllLost(
-                  row, keyspaces.of(key).conflicts() == Keyspace.Conflicts.NEWEST)
+              && HiddenValues.haveAllLost(row, keyspaces.of(key).showsNewest(row))
           ? LiveCount.liveUntil(row)
           : LiveCount.DEAD;
     }

@@ -21,7 +21,7 @@ public final class CartwheelGroup extends ReplicaGroup {
 
   /** The settings of the nodes. */
   public enum Setup {
-    /** The built-in defaults, with one event loop. */
+    /** Eventual keys, with one event loop. */
     DEFAULTS,
     /**
      * The files of {@code cartwheel init}. The password is off, and members serve the benchmark's
@@ -67,7 +67,12 @@ public final class CartwheelGroup extends ReplicaGroup {
             "-Dpeer.announce=" + peerLinks.announced().get(machine),
             "-Dcluster.seeds=" + String.join(",", peerLinks.announced()));
     if (setup == Setup.DEFAULTS) {
-      node.command().add("-Dnode.loops=1");
+      node.command()
+          .addAll(
+              List.of(
+                  "-Dnode.loops=1",
+                  "-Dkeyspaces.default.conflicts=siblings",
+                  "-Dkeyspaces.default.fsync=everysec"));
     } else {
       useInitFile(node, peerLinks.hosts().get(machine) + "/cartwheel.conf");
       node.command().add("-Dtls-port=0");

@@ -192,6 +192,9 @@ public final class Launcher {
 
   private static Map<String, String> environment(Deployment deployment) {
     Map<String, String> variables = new TreeMap<>(Map.of(FSYNC, deployment.fsync()));
+    // The clusters from init measure the default level.
+    variables.put(variable("keyspaces.default.consistency"), "eventual");
+    variables.put(variable("keyspaces.default.conflicts"), "siblings");
     if (!deployment.engine().isEmpty()) {
       variables.put(ENGINE, deployment.engine());
     }

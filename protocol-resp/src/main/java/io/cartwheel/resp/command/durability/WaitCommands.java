@@ -71,7 +71,7 @@ public final class WaitCommands {
   }
 
   /** A gateway's own engine is always memory, and holds no rows. */
-  private static boolean hasDisks(Services node) {
+  public static boolean hasDisks(Services node) {
     return node.ring().isGateway()
         ? node.ring().memberProfiles().stream().allMatch(member -> member.shared().isDurable())
         : !node.facts().storageEngine().equals("memory");

@@ -40,6 +40,10 @@ public sealed interface Plan {
    * @param view turns what they hold into the reply
    */
   record Read(Key key, int r, View view) implements Single {
+    public boolean wantsToken() {
+      return view instanceof TokenView;
+    }
+
     /** Asks as many replicas as the keyspace says. */
     public Read(Key key, View view) {
       this(key, 0, view);
@@ -61,6 +65,10 @@ public sealed interface Plan {
       return null;
     }
   }
+
+  /** A view that gives a token, and so is wanted wherever a write with a token would succeed. */
+  @FunctionalInterface
+  interface TokenView extends View {}
 
   /**
    * A view that needs a whole value, but shows little of it. A large value that is at other nodes

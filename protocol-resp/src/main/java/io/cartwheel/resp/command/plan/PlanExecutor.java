@@ -315,7 +315,7 @@ public final class PlanExecutor {
       return;
     }
     coordinator.get(
-        new GetRequest(read.key(), read.r(), read.view().ranges()),
+        new GetRequest(read.key(), read.r(), read.view().ranges(), read.wantsToken()),
         result -> to.accept(replyToRead(read, result)));
   }
 

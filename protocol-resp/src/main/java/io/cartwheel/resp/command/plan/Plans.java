@@ -11,7 +11,7 @@ public final class Plans {
   /** Whether the plan has the same effect in a connection's batch as alone. */
   public static boolean fitsBatch(Plan plan, boolean hasKeys) {
     return switch (plan) {
-      case Plan.Read read -> read.r() == 0;
+      case Plan.Read read -> read.r() == 0 && !read.wantsToken();
       case Plan.Write write -> write.hasNoOptions();
       case Plan.Each each -> each.parts().stream().allMatch(part -> fitsBatch(part, hasKeys));
       case Plan.Steps steps -> steps.beginsAsInTransaction() && fitsBatch(steps.first(), hasKeys);

@@ -2,6 +2,8 @@ package io.cartwheel.resp.command.ring;
 
 import io.cartwheel.cluster.format.NodeVersions;
 import io.cartwheel.cluster.node.UpgradeAdmin;
+import io.cartwheel.resp.acl.AccessControl;
+import io.cartwheel.resp.acl.PeerProtection;
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
@@ -9,6 +11,7 @@ import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.Locale;
+import java.util.function.Consumer;
 
 /** RING UPGRADE: shows the members' cluster versions, and raises the active one. */
 final class UpgradeCommand {
@@ -31,13 +34,25 @@ final class UpgradeCommand {
     UpgradeAdmin admin = call.services().ring().admin().upgrade();
     return switch (Args.text(call.arg(2)).toUpperCase(Locale.ROOT)) {
       case "STATUS" -> new Plan.Local(() -> status(admin));
-      case "FINALIZE" ->
-          new Plan.Task(done ->
-              admin.finalizeUpgrade(
-                  refusal -> done.accept(refusal == null ? Reply.OK : Reply.err(refusal))));
+      case "FINALIZE" -> new Plan.Task(done -> finalizeUpgrade(admin, call.services().acl(), done));
       default ->
           throw new ReplyException(Reply.err("syntax error; RING UPGRADE STATUS or FINALIZE"));
     };
+  }
+
+  private static void finalizeUpgrade(UpgradeAdmin admin, AccessControl acl, Consumer<Reply> done) {
+    PeerProtection protection = acl.protection();
+    if (!protection.isEnforced()
+        && !acl.users().isOpen()
+        && protection.isOpenToPeers().getAsBoolean()) {
+      done.accept(
+          Reply.err(
+              "cannot finalize while clients need a password but nodes no secret; first "
+                  + PeerProtection.STEPS));
+    } else {
+      admin.finalizeUpgrade(
+          refusal -> done.accept(refusal == null ? Reply.OK : Reply.err(refusal)));
+    }
   }
 
   private static Reply status(UpgradeAdmin admin) {

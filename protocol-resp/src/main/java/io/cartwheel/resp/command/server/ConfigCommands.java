@@ -189,9 +189,11 @@ final class ConfigCommands {
 
   private static @Nullable String refusal(Call call, String name, String value) {
     GatewayLogins gateway = call.services().acl().gateway();
-    return gateway != null && name.equals("requirepass")
-        ? gateway.requirepassRefusal()
-        : call.services().config().immutable(name, value);
+    if (!name.equals("requirepass")) {
+      return call.services().config().immutable(name, value);
+    }
+    String refusal = gateway == null ? null : gateway.requirepassRefusal();
+    return refusal != null || value.isEmpty() ? refusal : call.services().acl().refusalToClose();
   }
 
   private static String name(Call call, int index) {

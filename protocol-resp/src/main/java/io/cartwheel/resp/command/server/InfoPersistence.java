@@ -2,6 +2,7 @@ package io.cartwheel.resp.command.server;
 
 import io.cartwheel.resp.command.NodeProcess.Saves;
 import io.cartwheel.resp.command.Services;
+import io.cartwheel.resp.command.durability.WaitCommands;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -26,7 +27,8 @@ final class InfoPersistence {
     fields.put("rdb_last_bgsave_time_sec", seconds(saves.lastTookMillis()));
     fields.put("rdb_current_bgsave_time_sec", seconds(saves.runningMillis()));
     fields.put("rdb_saves", saves.count());
-    fields.put("aof_enabled", 0);
+    // Programs take this field for durability, which the write log gives.
+    fields.put("aof_enabled", WaitCommands.hasDisks(services) ? 1 : 0);
     fields.put("aof_rewrite_in_progress", 0);
     fields.put("aof_rewrite_scheduled", 0);
     fields.put("aof_last_rewrite_time_sec", -1);

@@ -230,6 +230,8 @@ public final class InfoSections {
     fields.put("health", state.severity().word());
     state.byCode().forEach((code, reason) -> fields.put("reason_" + code, reason));
     fields.put("login_required", services.acl().users().isOpen() ? 0 : 1);
+    fields.put("users_changed", services.acl().store().hasStoredUsers() ? 1 : 0);
+    fields.put("defaults", ring.admin().keyspaces().defaults().name().toLowerCase(Locale.ROOT));
     fields.put("unsaved_keyspace_events", services.config().hasUnsavedEvents() ? 1 : 0);
     fields.put("backup_age_seconds", Math.floorDiv(LatestBackup.ageMillis(services), 1000));
     fields.put("backup_last_good", LatestBackup.lastGood(services));

@@ -76,7 +76,9 @@ final class ReadCommands {
       }
     }
     return new Plan.Read(
-        key, r, withToken ? StringViews::tokenAndValues : StringViews::valueOrSiblings);
+        key,
+        r,
+        withToken ? (Plan.TokenView) StringViews::tokenAndValues : StringViews::valueOrSiblings);
   }
 
   private static Plan mget(Call call) {

@@ -45,11 +45,11 @@ public final class StringViews {
     return wrongType == null ? new Reply.Bulk(only.value()) : wrongType;
   }
 
-  /** {@code [token, value, ...]}. */
+  /** {@code [token, value, ...]}, with every value that the token covers. */
   public static Reply tokenAndValues(Key key, Reading reading) {
     List<Reply> items = new ArrayList<>(1 + reading.live().size());
     items.add(Reply.bulk(Token.encode(Tokens.subject(key), reading.context())));
-    for (Sibling sibling : reading.live()) {
+    for (Sibling sibling : reading.liveAndHidden()) {
       if (sibling.type() != Sibling.STRING) {
         return KeyUpdate.WRONG_TYPE;
       }

@@ -3,6 +3,7 @@ package io.cartwheel.resp.server.dispatch;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.resp.command.Args;
+import java.util.Arrays;
 
 /** How many nodes a command needs at least, as far as its words tell. */
 final class QuorumNeed {
@@ -46,7 +47,16 @@ final class QuorumNeed {
           case "set" -> option(call.argv(), 3, "W", usual);
           default -> usual;
         };
-    return keyspace.consistency().isTransactional() ? Math.max(usual, asked) : asked;
+    boolean isSloppy =
+        !keyspace.consistency().isTransactional()
+            || (asked < usual && keyspace.hasSloppyTokens() && hasToken(call));
+    return isSloppy ? asked : Math.max(usual, asked);
+  }
+
+  private static boolean hasToken(ParsedCommand call) {
+    return Arrays.stream(call.argv())
+        .skip(call.isWrite() ? 3 : 2)
+        .anyMatch(word -> Args.is(word, "CONTEXT"));
   }
 
   /**

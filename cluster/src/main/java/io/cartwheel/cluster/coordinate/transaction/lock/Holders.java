@@ -5,6 +5,7 @@ import io.cartwheel.cluster.coordinate.transaction.lock.LockRecovery.Fate;
 import io.cartwheel.cluster.memory.OverdraftBudget;
 import io.cartwheel.cluster.message.Attempt;
 import io.cartwheel.cluster.message.TransactionMessages.Lock;
+import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.shard.KeyLocks;
@@ -334,6 +335,11 @@ final class Holders {
   /** Ends all the attempt's locks without its rows, which may exist. */
   void breakLocks(RequestId attempt, Fate fate) {
     breakLocks(attempt, fate, any -> true);
+  }
+
+  /** The same for some keys, whose rows are lost. */
+  void breakLocksOf(RequestId attempt, Set<EntryId> keys) {
+    breakLocks(attempt, Fate.UNKNOWN, held -> keys.contains(held.key));
   }
 
   private void breakLocks(RequestId attempt, Fate fate, Predicate<Held> which) {

@@ -20,8 +20,10 @@ import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.Durability;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -86,7 +88,9 @@ final class SliceMerger {
     private final NodeName from;
     private final Map<EntryId, Row> pulled;
     private boolean lacksSpace;
-    private boolean isPatchLost;
+
+    /** The keys whose patch no owner can apply any more. */
+    private Set<EntryId> lostPatches = Set.of();
 
     /** A row whose patch cannot be applied yet, so that nothing of the slice is merged. */
     private @Nullable KeyedRow unapplied;
@@ -156,7 +160,7 @@ final class SliceMerger {
           loan = holders.findLoan(asked.attemptId(), asked.partition(), Key.of(theirs.entry()));
           isSynced |= shard.ring().keyspaces().of(theirs.entry()).fsync() == Keyspace.Fsync.ONE;
         }
-        if (loan != null && !isPatchLost) {
+        if (loan != null && !lostPatches.contains(theirs.entry())) {
           merged.set(i, loan.adopt(theirs, merged.get(i)));
         }
         if (asked.hintFor() != null) {
@@ -188,7 +192,10 @@ final class SliceMerger {
         // The string has expired with its base, and its version is all that would be kept.
         return theirs.row().withEach(Sibling::stripped);
       }
-      isPatchLost |= whole.isEmpty();
+      if (whole.isEmpty()) {
+        lostPatches = new HashSet<>(lostPatches);
+        lostPatches.add(theirs.entry());
+      }
       return whole;
     }
 
@@ -219,13 +226,14 @@ final class SliceMerger {
       if (slice.coordinator() != null) {
         shard.freshness().onPassedOverStored(slice.coordinator(), asked.partition());
       }
-      if (isPatchLost) {
-        // A hint may still hold the string under its dot, so the lent actor must be retired.
-        holders.breakLocks(asked.attemptId(), LockRecovery.Fate.UNKNOWN);
+      if (lostPatches.isEmpty()) {
+        reply.accept(new Verdict(asked.id(), true));
+      } else {
+        // A hint may still hold the string under its dot, so the lent actor must be retired. The
+        // other keys stay locked until they have their rows.
+        holders.breakLocksOf(asked.attemptId(), lostPatches);
         reply.accept(new MergeMessages.PatchRefused(asked.id()));
-        return;
       }
-      reply.accept(new Verdict(asked.id(), true));
       if (slice.isLast()) {
         holders.unlock(asked.attemptId(), asked.partition(), slice.copies());
       }

@@ -15,6 +15,7 @@ import io.cartwheel.cluster.environment.EventLoop.Phase;
 import io.cartwheel.cluster.message.ForwardMessages.Forwarded.Outcome;
 import io.cartwheel.cluster.message.ForwardMessages.Write;
 import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.shard.KeyLocks;
 import io.cartwheel.cluster.shard.RowBound;
 import io.cartwheel.cluster.version.ErasedValues;
 import io.cartwheel.cluster.version.Row;
@@ -142,6 +143,13 @@ final class RowExecutor {
 
   /** Turns the rows that this node holds into the new ones. */
   private List<StoredRow> step(List<StoredRow> own) {
+    KeyLocks.Lock passed = keys.get(0).isSloppy() ? shard.locks().get(keys.get(0).entry()) : null;
+    return passed == null
+        ? stamp(own)
+        : List.of(passed.stampBeside(own.get(0), row -> stamp(List.of(row)).get(0)));
+  }
+
+  private List<StoredRow> stamp(List<StoredRow> own) {
     if (asksForErasedValues(own) || !reserveRewrite(own)) {
       return own;
     }
@@ -238,7 +246,7 @@ final class RowExecutor {
               isFresh ? learned.row() : Row.EMPTY,
               isFresh && learned.isRead(),
               shard.events().areWanted() && shard.freshness().isCurrent(keys.get(k).partition()),
-              keys.get(k).showsNewest(),
+              keys.get(k).keyspace(),
               completeness.timeOf(keys.get(k).entry(), keys.get(k).keyspace()));
     }
 

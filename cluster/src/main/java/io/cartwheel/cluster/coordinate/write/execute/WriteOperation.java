@@ -11,6 +11,8 @@ import io.cartwheel.cluster.coordinate.write.PendingWrite;
 import io.cartwheel.cluster.coordinate.write.replicate.Mutation;
 import io.cartwheel.cluster.coordinate.write.replicate.ReplicatedWrites;
 import io.cartwheel.cluster.environment.ByteBudget;
+import io.cartwheel.cluster.message.ForwardMessages.Write;
+import io.cartwheel.cluster.request.SingleStep;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +41,20 @@ final class WriteOperation {
     this.shard = shard;
     this.pipeline = pipeline;
     this.group = group;
-    this.keys = KeyReplicas.of(shard.ring(), group.keys());
+    List<KeyReplicas> found = KeyReplicas.of(shard.ring(), group.keys());
+    this.keys =
+        haveTokens(group) && shard.ring().keyspaces().consistencyOf(group.keys()).isTransactional()
+            ? found.stream().map(KeyReplicas::forToken).toList()
+            : found;
+  }
+
+  static boolean haveTokens(KeyQueues.Group<PendingWrite> group) {
+    for (int i = 0; i < group.requests().size(); i++) {
+      if (group.requests().get(i).write().kind() != Write.Kind.CONTEXT) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** What the read-check has to find out. */
@@ -80,7 +95,7 @@ final class WriteOperation {
    * another node may be its first owner, and would execute the next write without seeing these.
    */
   @Nullable AttemptResult refusal(List<PendingWrite> writes) {
-    if (shard.ring().keyspaces().consistencyOf(group.keys()).isTransactional()
+    if (!SingleStep.needsNoLocks(group.keys(), haveTokens(group), shard.ring().keyspaces())
         && !group.requests().get(0).isRemote()) {
       // The sender tries again, and starts a transaction once it has learned of the level.
       return AttemptResult.BUSY;

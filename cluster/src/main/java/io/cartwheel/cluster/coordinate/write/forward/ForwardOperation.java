@@ -15,6 +15,7 @@ import io.cartwheel.cluster.message.ForwardMessages.Write;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.request.SingleStep;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
@@ -70,7 +71,8 @@ public final class ForwardOperation<R> extends UpdateCall<R> {
 
   @Override
   protected KeyReplicas lookUp() {
-    return KeyReplicas.narrowest(shard.ring(), request.entries());
+    KeyReplicas key = KeyReplicas.narrowest(shard.ring(), request.entries());
+    return request.hasToken() ? key.forToken() : key;
   }
 
   @Override
@@ -91,7 +93,7 @@ public final class ForwardOperation<R> extends UpdateCall<R> {
   @Override
   protected void attempt() {
     // The keys' level may have been raised since the request arrived.
-    if (!shard.ring().keyspaces().consistencyOf(request.entries()).isTransactional()) {
+    if (SingleStep.needsNoLocks(request.entries(), request.hasToken(), shard.ring().keyspaces())) {
       attempt(0, 0);
     } else if (attempts.mayTakeEffect()) {
       giveUp(lastRefusal());

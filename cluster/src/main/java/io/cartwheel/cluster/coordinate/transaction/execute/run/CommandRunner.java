@@ -95,8 +95,11 @@ public final class CommandRunner {
   /** A context for one command, whose keys are loaded. */
   ExecutionContext newContext(List<Key> of, RequestId request, long maxBytes) {
     WorkspaceKey first = workspace.entryOf(of.get(0));
+    // A strict key has no concurrent writes, so every coordinator can give the IDs of Redis.
     int place =
-        Math.max(0, first.replicas().owners().preferenceList().indexOf(first.coordinator()));
+        first.replicas().keyspace().isStrict()
+            ? 0
+            : Math.max(0, first.replicas().owners().preferenceList().indexOf(first.coordinator()));
     ExecutionContext context =
         new ExecutionContext(
             new ExecutionContext.Coordinator(
