@@ -206,7 +206,7 @@ bootstrap_debian() { # directory, options of mmdebstrap...
 # that the .deb, the Dockerfile and the test hosts ask for, so the tests install them as users do, but offline.
 make_debian_root() {
   local root="$home/.cartwheel/debian-root"
-  local packages="adduser redis-tools redis-server curl zip openjdk-25-jre-headless $host_packages"
+  local packages="adduser redis-tools redis-server curl openssl zip openjdk-25-jre-headless $host_packages"
   local repository=/var/local/packages
   [ "$(cat "$root$repository/requested" 2>/dev/null)" != "$packages" ] || return 0
   echo "cartwheel: making a minimal Debian system in $root" >&2

@@ -13,7 +13,7 @@ FROM debian:13-slim
 # The JRE's package links man pages into a directory that slim images lack.
 RUN mkdir -p /usr/share/man/man1 \
  && apt-get update \
- && apt-get install -y --no-install-recommends openjdk-25-jre-headless redis-tools curl \
+ && apt-get install -y --no-install-recommends openjdk-25-jre-headless redis-tools curl openssl \
  && rm -rf /var/lib/apt/lists/*
 
 RUN groupadd --gid 10001 cartwheel \

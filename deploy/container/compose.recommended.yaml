@@ -1,4 +1,4 @@
-# The recommended setup on one machine: three members with transactional keys, and a gateway for the applications.
+# Three members on one machine, and a gateway for the applications.
 # Build the image first (docs/operating/containers.md), then:
 #   export CLUSTER_SECRET=$(openssl rand -hex 32) REDISCLI_AUTH=$(openssl rand -hex 16)
 #   docker compose -f deploy/container/compose.recommended.yaml up --wait
@@ -8,6 +8,7 @@ x-settings: &settings
   CARTWHEEL_CLUSTER_SEEDS: node-1:16379,node-2:16379,node-3:16379
   CARTWHEEL_CLUSTER_SECRET: ${CLUSTER_SECRET:?set it to a secret for the nodes}
   CARTWHEEL_REQUIREPASS: ${REDISCLI_AUTH:?set it to a password for clients}
+  # These two and the consistency below are defaults, but not for volumes from before 1.8.0.
   CARTWHEEL_RESP_PUBSUB_SCOPE: cluster
   CARTWHEEL_RESP_CLIENT_LIST_SCOPE: cluster
   # For redis-cli and cartwheel doctor inside the containers.

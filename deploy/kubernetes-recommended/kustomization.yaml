@@ -1,4 +1,4 @@
-# The recommended setup: the members of ../kubernetes with transactional keys, and a gateway on each machine.
+# The members of ../kubernetes, and a gateway on each machine.
 # See docs/operating/kubernetes.md. The Secret "cartwheel" is yours to create.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization

@@ -26,6 +26,10 @@ persistence:
   # The default class if empty.
   storageClass: ""
 
+# "everysec" is faster, but loses the last second's writes if several machines lose power at once. If empty, a new cluster
+# has "always", and one from before 1.8.0 keeps "everysec".
+fsync: ""
+
 # The members' settings, in HOCON, without the surrounding "cartwheel { }". A change restarts the members one by one.
 #   config: |
 #     keyspaces."cache:" { consistency = eventual, max-size = 1GB }
@@ -59,6 +63,7 @@ auth:
   existingSecret: ""
   passwordKey: password
   # Whether a Job creates the Secrets NAME and NAME-backup-user where they are missing. Neither is deleted with the release.
+  # A new Secret NAME also gets the certificate with which the nodes encrypt their links.
   generate: true
 
 service:
@@ -91,7 +96,8 @@ gateway:
   podAnnotations: {}
   podLabels: {}
 
-# Either of the first two values turns TLS on for the members' ports, for the links between nodes, and for HTTP.
+# Either of the first two values takes the place of the generated certificate, and also turns TLS on for the members' ports
+# and for HTTP.
 tls:
   # A Secret with tls.crt, tls.key and ca.crt.
   existingSecret: ""

@@ -112,6 +112,11 @@
 {{- if and $running $replicas (has "off" $tls) (has "required" $tls) }}
   {{- fail "pods with and without a certificate could not reach each other during this update; first upgrade with the certificate and tls.peers=false, and then to these values" }}
 {{- end }}
+{{- $isOwn := include "cartwheel.tlsSecret" . }}
+{{- $generated := get (include "cartwheel.podsByTls" . | fromJson) "generated" }}
+{{- if and $running $replicas (or (and (has "generated" $tls) (or (has "optional" $tls) (has "required" $tls))) (and $isOwn $generated)) }}
+  {{- fail "pods with the generated certificate and with your own could not reach each other during this update; first upgrade with tls.peers=false alone, and wait until it has replaced all pods" }}
+{{- end }}
 {{- /* An upgrade returns before its pods are replaced, so the record can be ahead of them. */}}
 {{- with get (dict "off" "required" "required" "off") $record.tls }}
   {{- $behind := get (include "cartwheel.podsByTls" $ | fromJson) . }}

@@ -45,6 +45,24 @@ matchExpressions:
 {{- if .Values.tls.issuerRef }}{{ include "cartwheel.name" . }}-tls{{ else }}{{ .Values.tls.existingSecret }}{{ end }}
 {{- end }}
 
+{{/*
+Whether the pods take a certificate for their links from the Secret NAME, if that has one. Only the Job that creates the
+Secret puts one there, so an older release stays as it is, and no render makes a second CA. Empty if not.
+*/}}
+{{- define "cartwheel.generatesTls" -}}
+{{- $own := print .Values.config .Values.gateway.config (toJson .Values.extraEnv) (toJson .Values.gateway.extraEnv) }}
+{{- if and .Values.auth.generate (not (include "cartwheel.tlsSecret" .)) (not (regexMatch "(?i)tls[-_]cert[-_]file" $own)) }}yes{{ end }}
+{{- end }}
+
+{{/* Whether the Secret NAME has that certificate, or is about to get it. Empty if not. */}}
+{{- define "cartwheel.hasGeneratedTls" -}}
+{{- with lookup "v1" "Secret" .Release.Namespace (include "cartwheel.name" .) }}
+  {{- if hasKey (.data | default dict) "tls-cluster" }}yes{{ end }}
+{{- else }}
+  {{- if and (include "cartwheel.installs" .) (include "cartwheel.generatesTls" .) }}yes{{ end }}
+{{- end }}
+{{- end }}
+
 {{- define "cartwheel.passwordRef" -}}
 {{- if .Values.auth.existingSecret -}}
 {name: {{ .Values.auth.existingSecret | quote }}, key: {{ .Values.auth.passwordKey | quote }}}

@@ -93,6 +93,13 @@ httpGet: {path: /health/{{ last . }}, port: http{{ if include "cartwheel.tlsSecr
 - {name: CARTWHEEL_TLS_CA_CERT_FILE, value: /etc/cartwheel-tls/ca.crt}
 - {name: CARTWHEEL_TLS_CLUSTER, value: {{ ternary "yes" "no" .Values.tls.peers | quote }}}
 - {name: CARTWHEEL_HTTP_TLS, value: "yes"}
+{{- else if include "cartwheel.generatesTls" . }}
+# The Secret of a release from before 1.8.0 lacks these keys, and its links stay unencrypted.
+{{- range list "tls-cert-file" "tls-key-file" "tls-ca-cert-file" (.Values.tls.peers | ternary "tls-cluster" "") | compact }}
+- name: {{ include "cartwheel.variable" . }}
+  valueFrom:
+    secretKeyRef: {name: {{ $name }}, key: {{ . }}, optional: true}
+{{- end }}
 {{- end }}
 {{- end }}
 
@@ -171,7 +178,7 @@ httpGet: {path: /health/{{ last . }}, port: http{{ if include "cartwheel.tlsSecr
 {{- with .Values.gateway.javaOptions }}
 - {name: CARTWHEEL_JAVA_OPTS, value: {{ include "cartwheel.literal" . }}}
 {{- end }}
-{{- if include "cartwheel.tlsSecret" . }}
+{{- if or (include "cartwheel.tlsSecret" .) (include "cartwheel.generatesTls" .) }}
 # Nobody connects to this name, but the certificate's wildcard covers it.
 - name: CARTWHEEL_PEER_ANNOUNCE
   value: gateway.$(PODS_DOMAIN):16379
@@ -189,12 +196,27 @@ httpGet: {path: /health/{{ last . }}, port: http{{ if include "cartwheel.tlsSecr
 - name: tls
   secret: {secretName: {{ quote . }}, defaultMode: 288}
 {{- end }}
+{{- if include "cartwheel.generatesTls" . }}
+- name: tls
+  secret:
+    secretName: {{ include "cartwheel.name" . }}
+    defaultMode: 288
+    optional: true
+    items: [{key: tls.crt, path: tls.crt}, {key: tls.key, path: tls.key}, {key: ca.crt, path: ca.crt}]
+{{- end }}
 {{- end }}
 
 {{- define "cartwheel.mounts" -}}
 - {name: tmp, mountPath: /tmp}
 {{- if include "cartwheel.tlsSecret" . }}
 - {name: tls, mountPath: /etc/cartwheel-tls, readOnly: true}
+{{- end }}
+{{- end }}
+
+{{- define "cartwheel.nodeMounts" -}}
+{{ include "cartwheel.mounts" . }}
+{{- if include "cartwheel.generatesTls" . }}
+- {name: tls, mountPath: /etc/cartwheel-peers, readOnly: true}
 {{- end }}
 {{- end }}
 

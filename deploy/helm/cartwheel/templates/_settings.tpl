@@ -1,9 +1,24 @@
-{{/* The members' settings in the recommended setup, which hold unless "config" has others. */}}
+{{/*
+The members' settings that hold unless "config" has others. A new cluster has most of them by default, but one from before
+1.8.0 has not, and "helm template" cannot tell the two apart. Only eventual keys would take that one's "conflicts".
+*/}}
 {{- define "cartwheel.recommended" -}}
 keyspaces.default.consistency: transactional
-keyspaces.default.conflicts: newest
 resp.pubsub-scope: cluster
 resp.client-list-scope: cluster
+{{- $conflicts := include "cartwheel.conflicts" . }}
+{{- if or (eq $conflicts "newest") (regexMatch "(?i)eventual" (print .Values.config (toJson .Values.extraEnv))) }}
+keyspaces.default.conflicts: {{ $conflicts }}
+{{- end }}
+{{- with .Values.fsync }}
+keyspaces.default.fsync: {{ . }}
+{{- end }}
+{{- end }}
+
+{{/* A release from before 1.8.0 has "newest". The record keeps the choice. */}}
+{{- define "cartwheel.conflicts" -}}
+{{- $recorded := include "cartwheel.recorded" . | fromJson }}
+{{- get $recorded "conflicts" | default (and (include "cartwheel.installs" .) (not $recorded) | empty | ternary "newest" "tokens") }}
 {{- end }}
 
 {{/* Recovery points keep deleted data readable, so only a new cluster gets them unasked. The record keeps the choice. */}}
@@ -69,6 +84,7 @@ on which the data depends; the node itself checks the rest.
   {{- if hasKey $record $path }}{{ $_ := set $record $path $value }}{{ end }}
 {{- end }}
 {{- $tls := empty (include "cartwheel.tlsSecret" .) | ternary "off" (ternary "required" "optional" .Values.tls.peers) }}
+{{- if and .Values.tls.peers (include "cartwheel.hasGeneratedTls" .) (include "cartwheel.generatesTls" .) }}{{ $tls = "generated" }}{{ end }}
 {{- $members := int .Values.replicas | default (include "cartwheel.formerMembers" . | int) }}
 {{- toJson (merge $record (dict "tls" $tls "members" (toString $members))) }}
 {{- end }}
@@ -99,7 +115,10 @@ rendered without access to the cluster.
     {{- $tls := "off" }}
     {{- range .spec.containers }}
       {{- range .env }}
-        {{- if eq .name "CARTWHEEL_TLS_CLUSTER" }}{{ $tls = eq .value "yes" | ternary "required" "optional" }}{{ end }}
+        {{- if ne .name "CARTWHEEL_TLS_CLUSTER" }}
+        {{- else if not .valueFrom }}{{ $tls = eq .value "yes" | ternary "required" "optional" }}
+        {{- else if include "cartwheel.hasGeneratedTls" $ }}{{ $tls = "generated" }}
+        {{- end }}
       {{- end }}
     {{- end }}
     {{- $_ := set $pods $tls (append (get $pods $tls | default list) .metadata.name) }}

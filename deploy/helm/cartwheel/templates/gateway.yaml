@@ -85,7 +85,7 @@ spec:
                 command: [sleep, "5"]
           volumeMounts:
             - {name: settings, mountPath: /etc/cartwheel, readOnly: true}
-            {{- include "cartwheel.mounts" . | nindent 12 }}
+            {{- include "cartwheel.nodeMounts" . | nindent 12 }}
             {{- include "cartwheel.extra" (list 12 $gateway.extraVolumeMounts) }}
       volumes:
         - name: settings

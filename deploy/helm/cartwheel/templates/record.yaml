@@ -11,6 +11,7 @@ metadata:
     helm.sh/resource-policy: keep
 data:
   {{- include "cartwheel.record" . | fromJson | toYaml | nindent 2 }}
+  conflicts: {{ include "cartwheel.conflicts" . | quote }}
   recovery-points: {{ include "cartwheel.recoveryPoints" . | quote }}
   size: {{ .Values.persistence.size | quote }}
   {{- if .Values.restore.from }}

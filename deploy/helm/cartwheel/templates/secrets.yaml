@@ -60,9 +60,9 @@ spec:
             - -ec
             - |
               {{- include "cartwheel.apiFunction" . | nindent 14 }}
-              create() { # name, keys
-                name=$1 data=
-                shift
+              create() { # name, further members of stringData, keys
+                name=$1 data=$2
+                shift 2
                 for key; do
                   data="$data${data:+,}\"$key\":\"`od -An -vtx1 -N32 /dev/urandom | tr -d ' \n'`\""
                 done
@@ -76,12 +76,32 @@ spec:
                 esac
               }
               {{- if include "cartwheel.installs" . }}
-              create {{ $name }} cluster-secret password
+              tls=
+              {{- if include "cartwheel.generatesTls" . }}
+              cd /tmp
+              certify() { openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 3650 "$@" 2>/dev/null; }
+              certify -subj /CN=cartwheel-ca -keyout ca.key -out ca.crt -addext keyUsage=critical,keyCertSign
+              certify -subj /CN=cartwheel -CA ca.crt -CAkey ca.key -keyout tls.key -out tls.crt -addext basicConstraints=CA:false \
+                -addext 'subjectAltName=DNS:*.{{ $name }}-nodes.{{ include "cartwheel.domain" . }}'
+              tls='"tls-cluster":"yes","tls-cert-file":"/etc/cartwheel-peers/tls.crt","tls-key-file":"/etc/cartwheel-peers/tls.key"'
+              tls="$tls"',"tls-ca-cert-file":"/etc/cartwheel-peers/ca.crt"'
+              for file in ca.crt ca.key tls.crt tls.key; do
+                pem=`tr '\n' '|' <$file`
+                tls="$tls,\"$file\":\"$pem\""
+              done
+              tls=`printf %s "$tls" | sed 's/|/\\\\n/g'`
+              {{- end }}
+              create {{ $name }} "$tls" cluster-secret password
               {{- end }}
               {{- if $needsBackupUser }}
-              create {{ $name }}-backup-user password
+              create {{ $name }}-backup-user "" password
               {{- end }}
           resources:
             requests: {cpu: 50m, memory: 64Mi}
             limits: {memory: 64Mi}
+          volumeMounts:
+            - {name: tmp, mountPath: /tmp}
+      volumes:
+        - name: tmp
+          emptyDir: {medium: Memory}
 {{- end }}

@@ -92,7 +92,7 @@ spec:
                 command: [cartwheel, prestop, --log, /proc/1/fd/2]
           volumeMounts:
             - {name: data, mountPath: /var/lib/cartwheel}
-            {{- include "cartwheel.mounts" . | nindent 12 }}
+            {{- include "cartwheel.nodeMounts" . | nindent 12 }}
             {{- if .Values.config }}
             - {name: settings, mountPath: /etc/cartwheel, readOnly: true}
             {{- end }}
