@@ -275,7 +275,7 @@ class SiblingsTest {
   @Test
   void keyspaces_haveCopiesAndExpiriesOfTheirOwn() throws IOException {
     String where = RawClient.text(a.call("RING", "WHERE", "one:k"));
-    assertTrue(where.contains(" keyspace=one: n=1 r=1 w=1 conflicts=siblings"), where);
+    assertTrue(where.contains(" keyspace=one: n=1 r=1 w=1 conflicts=tokens"), where);
     assertEquals("+OK", a.ask("SET", "one:k", "v"));
     assertEquals("$1 v", b.ask("GET", "one:k"));
     assertEquals("$1 v", c.ask("GET", "one:k"));

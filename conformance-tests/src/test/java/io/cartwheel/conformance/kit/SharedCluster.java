@@ -45,6 +45,7 @@ public final class SharedCluster implements ParameterResolver {
     TestCluster cluster =
         TestCluster.prepare(
             size,
+            "cartwheel.keyspaces.\"newest:\".consistency=eventual",
             "cartwheel.keyspaces.\"newest:\".conflicts=newest",
             "cartwheel.keyspaces.\"one:\".n=1",
             "cartwheel.keyspaces.\"one:\".r=1",

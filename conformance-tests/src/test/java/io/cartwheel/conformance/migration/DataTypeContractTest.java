@@ -191,7 +191,7 @@ class DataTypeContractTest {
             "site.port=" + (node.port() + SITE_OFFSET),
             "site.announce=" + siteAddress(node),
             "cluster.secret=" + name,
-            "keyspaces.default.conflicts=newest")
+            "keyspaces.default.consistency=eventual")
         .start()
         .awaitServing();
   }

@@ -161,7 +161,10 @@ class ChartPlatformTest {
             .get("Job", "-secrets")
             .list("spec.template.spec.containers")
             .getFirst();
-    program("curl", "cat >%s/request; printf 201".formatted(scratch));
+    program(
+        "curl",
+        "[ -e %1$s/request ] && cat >/dev/null || cat >%1$s/request; printf 201"
+            .formatted(scratch));
 
     assertEquals(0, exitCodeOf(container));
 

@@ -160,6 +160,7 @@ class ChartUpgradeTest {
   void tls_isTurnedOnAndOffInTwoSteps() throws Exception {
     String required = "tls: {existingSecret: mine}";
     String optional = "tls: {existingSecret: mine, peers: false}";
+    putSecret("password");
     apply("");
 
     refuses(required, "tls.peers=false");
@@ -172,6 +173,7 @@ class ChartUpgradeTest {
   void theSecondStepOfTls_waitsForEveryPodOfTheFirst() throws Exception {
     String required = "tls: {existingSecret: mine}";
     String optional = "tls: {existingSecret: mine, peers: false}";
+    putSecret("password");
     startPods(apply(""), "StatefulSet", "DaemonSet");
     Release first = apply(optional, UPGRADE);
 
@@ -183,6 +185,41 @@ class ChartUpgradeTest {
 
     apply(optional, UPGRADE);
     refuses("", "has yet to replace statefulset-0,");
+  }
+
+  @Test
+  void generatedCertificate_isMadeOnce_andGivesWayToAnotherOnlyInSteps() throws Exception {
+    String optional = "tls: {existingSecret: mine, peers: false}";
+    Release installed = apply("");
+    assertTrue(installed.get("Job", "-secrets").toString().contains("openssl"));
+    putSecret("tls-cluster");
+    startPods(installed, "StatefulSet", "DaemonSet");
+
+    assertFalse(apply("", UPGRADE).objects().toString().contains("openssl"));
+    refuses(optional, "first upgrade with tls.peers=false alone");
+    Release plain = apply("tls: {peers: false}", UPGRADE);
+    refuses(optional, "wait until it has replaced all pods");
+    startPods(plain, "StatefulSet", "DaemonSet");
+    apply(optional, UPGRADE);
+  }
+
+  @Test
+  void releaseWithoutACertificate_getsNoneByAnUpgrade() throws Exception {
+    putSecret("password");
+    apply("");
+
+    Release upgraded = apply("", UPGRADE);
+
+    assertEquals("off", upgraded.get("ConfigMap", "-record").text("data.tls"));
+    assertFalse(upgraded.objects().toString().contains("openssl"));
+    assertFalse(
+        chart.render("auth: {generate: false}").objects().toString().contains("TLS_CLUSTER"));
+  }
+
+  private void putSecret(String key) {
+    String yaml =
+        "{apiVersion: v1, kind: Secret, metadata: {name: shop-cartwheel}, data: {%s: eWVz}}";
+    kubernetes.put(Manifest.parse(yaml.formatted(key)).getFirst());
   }
 
   @Test

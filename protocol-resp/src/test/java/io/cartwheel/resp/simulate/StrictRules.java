@@ -17,6 +17,7 @@ import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.state.Condition;
 import io.cartwheel.storage.KeyRange;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -33,6 +34,7 @@ abstract class StrictRules extends StrictScenario {
     // Fallbacks are asked only once the owners can no longer be taken for paused.
     simulation.time.advanceMillis(LONG_MILLIS);
     assertTrue(ask(executor, "EXISTS", key).startsWith("-NOQUORUM"));
+    assertTrue(ask(executor, "GET", "{" + key + "}string").startsWith("-NOQUORUM"));
   }
 
   @Test
@@ -307,6 +309,33 @@ abstract class StrictRules extends StrictScenario {
     simulation.time.advanceMillis(200);
     kill(b);
     assertEquals("1", ask(c, "RPUSH", moved, "x"));
+  }
+
+  @Test
+  void lock_isGrantedOnlyOnceItIsSynced() {
+    assertSyncedBeforeAnswering(b, "ElementsChecked|LockedAll");
+  }
+
+  @Test
+  void parallelLocks_areGrantedOnlyOnceTheyAreSynced() {
+    losses.clear();
+    assertSyncedBeforeAnswering(c, "LockedAll");
+  }
+
+  private void assertSyncedBeforeAnswering(SimulatedNode owner, String answer) {
+    simulation.await("an idle disk", () -> owner.disk().unsyncedBytes().isEmpty());
+    long before = owner.disk().writtenBytes;
+    List<Boolean> wereSynced = new ArrayList<>();
+    simulation.observe((from, _, message, _) -> {
+      if (from.toString().equals(owner.name) && FaultSchedule.isOfStep(message, answer)) {
+        wereSynced.add(
+            owner.disk().writtenBytes > before && owner.disk().unsyncedBytes().isEmpty());
+      }
+    });
+
+    assertEquals("2", ask(executor, "RPUSH", key, "x"));
+
+    assertTrue(wereSynced.getFirst());
   }
 
   @Test

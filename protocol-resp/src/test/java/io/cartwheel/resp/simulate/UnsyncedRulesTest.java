@@ -55,6 +55,8 @@ class UnsyncedRulesTest extends StrictScenario {
   @Test
   void witnessThatMergesEarly_keepsItsLock_ifOnlyAQuorumIsLocked() {
     mergeOnlyAtTheFirstOwner("RPUSH", key, "x");
+    // Otherwise the read could meet this owner's lock.
+    kill(b);
 
     Call read = begin(a, "LLEN", key);
     simulation.time.advanceMillis(MOMENT_MILLIS);
