@@ -142,7 +142,7 @@ class ConfigCommandTest {
     assertEquals("+OK", connection.line("CONFIG SET appendfsync Always"));
     try (Connection member = node.connectWhenServing()) {
       assertEquals("+OK", member.line("RING KEYSPACE SET default FSYNC always DURABLE-REPLICAS 1"));
-      assertEquals("+OK", member.line("RING KEYSPACE SET wide: N 5"));
+      assertEquals("+OK", member.line("RING KEYSPACE SET wide: N 5 R 3 W 3"));
     }
 
     String shown = connection.line("CONFIG GET keyspaces.*wide*");

@@ -40,6 +40,31 @@ class PeerProtectionTest extends GatewayFixture {
   }
 
   @Test
+  void gatewayThatHasReachedNoMember_letsNoClientChooseItsLogin() throws Exception {
+    OneNode gateway =
+        start(
+            List.of(
+                "node.role=gateway",
+                SECRET,
+                "cluster.seeds=127.0.0.1:" + (OneNode.freePort() + 10_000)));
+
+    for (String setting : List.of("requirepass", "cluster.secret", "cluster.old-secret")) {
+      assertFinds(
+          "does not know the members' logins", ask(gateway, "CONFIG SET " + setting + " mine"));
+    }
+  }
+
+  @Test
+  void secret_staysWhileThereIsAPassword() throws Exception {
+    try (OneNode.Connection operator = member(SECRET, "requirepass=open-sesame").connect()) {
+      operator.line("AUTH open-sesame");
+
+      assertFinds(
+          "remove that password first", operator.ask("CONFIG", "SET", "cluster.secret", ""));
+    }
+  }
+
+  @Test
   void firstPassword_isRefused_whilePeersNeedNoSecret() throws Exception {
     OneNode member = member();
     OneNode gateway = gateway(member);

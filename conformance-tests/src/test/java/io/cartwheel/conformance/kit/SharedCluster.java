@@ -45,6 +45,8 @@ public final class SharedCluster implements ParameterResolver {
     TestCluster cluster =
         TestCluster.prepare(
             size,
+            // No test kills these nodes.
+            "cartwheel.keyspaces.default.fsync=everysec",
             "cartwheel.keyspaces.\"newest:\".consistency=eventual",
             "cartwheel.keyspaces.\"newest:\".conflicts=newest",
             "cartwheel.keyspaces.\"one:\".n=1",

@@ -226,9 +226,11 @@ public final class TestNode {
             }
             // A node in standalone mode refuses CLUSTER.
             String cluster = client.call("CLUSTER", "INFO");
-            return cluster.contains("cluster support disabled")
-                ? client.call("INFO", "ring").matches("(?s).*\npartitions:[1-9].*")
-                : cluster.contains("cluster_slots_assigned:16384");
+            String ring = client.call("INFO", "ring");
+            return !ring.contains("reason_founding")
+                && (cluster.contains("cluster support disabled")
+                    ? ring.matches("(?s).*\npartitions:[1-9].*")
+                    : cluster.contains("cluster_slots_assigned:16384"));
           } catch (IOException e) {
             return false;
           }

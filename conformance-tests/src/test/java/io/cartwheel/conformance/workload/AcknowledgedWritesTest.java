@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.conformance.injection.FaultyCluster;
 import io.cartwheel.conformance.kit.RawClient;
 import io.cartwheel.conformance.kit.Replicas;
+import io.cartwheel.conformance.kit.TestCluster;
 import io.cartwheel.conformance.kit.TestNode;
 import java.io.IOException;
 import java.util.List;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 class AcknowledgedWritesTest {
   @Test
   void lossesAndDifferences_areFound() throws IOException {
-    try (FaultyCluster faulty = FaultyCluster.start(3);
+    try (FaultyCluster faulty = FaultyCluster.start(3, TestCluster.EVENTUAL);
         AcknowledgedWrites writes = new AcknowledgedWrites()) {
       TestNode node = faulty.node(0);
       writes.numbers("seen:number:", node.port()).carts("seen:cart:", node.port());

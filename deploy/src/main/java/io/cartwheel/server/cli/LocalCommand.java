@@ -180,6 +180,10 @@ final class LocalCommand implements Callable<Integer> {
         && nodes < Consistency.STRICT_COPIES) {
       throw UserError.usage(Consistency.TOO_FEW_MEMBERS + "; raise --nodes");
     }
+    if (wish != null && wish.level() == Consistency.LINEARIZABLE && "everysec".equals(fsync)) {
+      throw UserError.usage(
+          "option --fsync is 'everysec'; allowed: always, because the keys are linearizable");
+    }
     prepare();
     ServerUrl first = new ServerUrl("127.0.0.1", port, null);
     first = usesTls ? first.withTls(prepareTls()) : first;

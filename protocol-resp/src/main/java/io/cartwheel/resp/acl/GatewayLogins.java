@@ -151,6 +151,16 @@ public final class GatewayLogins {
     return new RuleContext(own.catalog(), own.settings().withRequirepass(passwords.get(0)));
   }
 
+  /**
+   * Why CONFIG SET may change no password and no secret; null if it may. Until the members' logins
+   * are known, any client could otherwise give itself one that outlasts them.
+   */
+  public @Nullable String refusalOfCredentials() {
+    return areKnown || !users.isOpen()
+        ? null
+        : "this gateway does not know the members' logins yet; try again, or change its settings file";
+  }
+
   /** Why CONFIG SET may not change this gateway's {@code requirepass}; null if it may. */
   public @Nullable String requirepassRefusal() {
     return users.defaultAccount().user().passwords().kind() == Passwords.Kind.OF_SETTING

@@ -11,7 +11,7 @@ public record StoredRing(Ownership ownership, Keyspaces keyspaces, int members) 
   /**
    * Null if the node has never been in a ring.
    *
-   * @param configured the keyspaces of its configuration file
+   * @param file the keyspaces of its configuration file
    */
   public static @Nullable StoredRing read(Memory memory, FileKeyspaces file) {
     DirectoryOwner owner = DirectoryOwner.stored(memory);

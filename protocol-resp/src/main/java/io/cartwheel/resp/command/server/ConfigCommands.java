@@ -4,6 +4,7 @@ import static io.cartwheel.resp.command.Handler.local;
 
 import com.codahale.metrics.Counter;
 import io.cartwheel.cluster.reap.ReapMetrics;
+import io.cartwheel.resp.acl.AccessControl;
 import io.cartwheel.resp.acl.GatewayLogins;
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
@@ -23,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -30,6 +32,10 @@ import org.jspecify.annotations.Nullable;
 
 /** CONFIG: the settings of this node. */
 final class ConfigCommands {
+  /** The passwords of the service users derive from the secrets. */
+  private static final Set<String> CREDENTIALS =
+      Set.of("requirepass", "cluster.secret", "cluster.old-secret");
+
   private ConfigCommands() {}
 
   static List<CommandSpec> specs() {
@@ -188,12 +194,22 @@ final class ConfigCommands {
   }
 
   private static @Nullable String refusal(Call call, String name, String value) {
-    GatewayLogins gateway = call.services().acl().gateway();
-    if (!name.equals("requirepass")) {
-      return call.services().config().immutable(name, value);
+    AccessControl acl = call.services().acl();
+    GatewayLogins gateway = acl.gateway();
+    String early =
+        gateway != null && CREDENTIALS.contains(name) ? gateway.refusalOfCredentials() : null;
+    if (early != null) {
+      return early;
+    } else if (name.equals("requirepass")) {
+      String refusal = gateway == null ? null : gateway.requirepassRefusal();
+      return refusal != null || value.isEmpty() ? refusal : acl.refusalToClose();
+    } else if (name.equals("cluster.secret")
+        && value.isEmpty()
+        && !acl.users().isOpen()
+        && acl.protection().isEnforced()) {
+      return "the clients' password would not protect the data without a secret; remove that password first";
     }
-    String refusal = gateway == null ? null : gateway.requirepassRefusal();
-    return refusal != null || value.isEmpty() ? refusal : call.services().acl().refusalToClose();
+    return call.services().config().immutable(name, value);
   }
 
   private static String name(Call call, int index) {
