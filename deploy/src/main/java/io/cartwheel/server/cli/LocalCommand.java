@@ -252,6 +252,9 @@ final class LocalCommand implements Callable<Integer> {
   }
 
   private void completeSettings(LocalNode member) {
+    if (isRecommended) {
+      member.require("recovery-points.enabled", "yes");
+    }
     if (fsync != null) {
       member.require("keyspaces.default.fsync", fsync);
     }
@@ -390,9 +393,6 @@ final class LocalCommand implements Callable<Integer> {
     }
     if (sentinel) {
       overrides.add("-Dcartwheel.sentinel.port=" + (port + node + SENTINEL_PORT_OFFSET));
-    }
-    if (isRecommended) {
-      overrides.add("-Dcartwheel.recovery-points.enabled=yes");
     }
     overrides.addAll(tlsOverrides(port + node));
     return overrides;

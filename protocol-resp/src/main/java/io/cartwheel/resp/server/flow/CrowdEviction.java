@@ -53,7 +53,9 @@ public final class CrowdEviction {
    */
   public boolean onSecond(boolean isShort, Overdraft now, long executingBytes) {
     secondsShort = isShort ? secondsShort + 1 : 0;
-    if (!now.isAwaited || now.repaid != before.repaid || executingBytes >= Eviction.LEAST_BYTES) {
+    // Debtors that fall silent one after the other can empty the queue for a moment.
+    boolean isWanted = now.isAwaited || now.forfeited != before.forfeited;
+    if (!isWanted || now.repaid != before.repaid || executingBytes >= Eviction.LEAST_BYTES) {
       secondsStalled = 0;
       secondsUnused = 0;
     } else {

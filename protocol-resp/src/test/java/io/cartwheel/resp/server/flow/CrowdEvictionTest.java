@@ -46,6 +46,14 @@ class CrowdEvictionTest {
   }
 
   @Test
+  void silentDebtors_countAlsoIfTheyHaveJustEmptiedTheQueue() {
+    crowds.onSecond(true, new Overdraft(true, true, 0, 0), 0);
+    crowds.onSecond(true, new Overdraft(false, false, 0, 100), 0);
+
+    assertEquals(List.of(SILENT, DEAF), crowds.choose(MEMORY, MOSTLY_NOT_READ));
+  }
+
+  @Test
   void clientThatIsSending_goesLast_howeverLarge() {
     Holder sending = new Holder(6, 45_000, 0, true, false);
     for (int second = 0; second < Eviction.SHORT_SECONDS; second++) {
