@@ -85,7 +85,12 @@ final class SentinelPort {
         new SentinelServer(
             node,
             new NodeConfig(
-                own, null, FileBudget.sentinelClients(files.limit()), security, own::keyspaces, () -> Defaults.SAFE),
+                own,
+                null,
+                FileBudget.sentinelClients(files.limit()),
+                security,
+                own::keyspaces,
+                () -> Defaults.SAFE),
             new SentinelSettings(
                 settings.text("sentinel.master-name"),
                 announce,

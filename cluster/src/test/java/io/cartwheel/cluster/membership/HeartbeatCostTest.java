@@ -1,6 +1,5 @@
 package io.cartwheel.cluster.membership;
 
-import io.cartwheel.cluster.ring.FileKeyspaces;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,6 +14,7 @@ import io.cartwheel.cluster.membership.stored.PersistedRingState;
 import io.cartwheel.cluster.membership.stored.Restore;
 import io.cartwheel.cluster.membership.stored.VersionStore;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.ring.FileKeyspaces;
 import io.cartwheel.cluster.ring.MachineIdentity;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.MemberState;
@@ -93,7 +93,7 @@ class HeartbeatCostTest {
             List.of(),
             false,
             partitions,
-FileKeyspaces.of(SimulatedMember.KEYSPACES),
+            FileKeyspaces.of(SimulatedMember.KEYSPACES),
             200,
             1_000,
             5_000,

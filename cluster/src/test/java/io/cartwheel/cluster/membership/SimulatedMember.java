@@ -1,6 +1,5 @@
 package io.cartwheel.cluster.membership;
 
-import io.cartwheel.cluster.ring.FileKeyspaces;
 import io.cartwheel.cluster.environment.Memory;
 import io.cartwheel.cluster.kit.FakeEventLoop;
 import io.cartwheel.cluster.kit.MachineClock;
@@ -13,6 +12,7 @@ import io.cartwheel.cluster.membership.stored.Restore;
 import io.cartwheel.cluster.membership.stored.VersionStore;
 import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.ring.FileKeyspaces;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.MachineIdentity;
@@ -116,7 +116,8 @@ public final class SimulatedMember {
             new MembershipSettings(
                 seeds,
                 false,
-                PARTITIONS, FileKeyspaces.of(KEYSPACES),
+                PARTITIONS,
+                FileKeyspaces.of(KEYSPACES),
                 200,
                 1_000,
                 5_000,

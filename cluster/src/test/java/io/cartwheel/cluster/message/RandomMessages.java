@@ -1,6 +1,5 @@
 package io.cartwheel.cluster.message;
 
-import io.cartwheel.cluster.ring.Defaults;
 import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.collection.PackChange;
 import io.cartwheel.cluster.collection.PackRecord;
@@ -9,6 +8,7 @@ import io.cartwheel.cluster.collection.tree.Seek;
 import io.cartwheel.cluster.format.StoredVersion;
 import io.cartwheel.cluster.message.ForwardMessages.Forwarded.Outcome;
 import io.cartwheel.cluster.ring.Database;
+import io.cartwheel.cluster.ring.Defaults;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
@@ -272,7 +272,8 @@ final class RandomMessages {
           (KeyspaceChange.Step) value(KeyspaceChange.Step.class, "step"),
           random.nextBoolean(),
           random.nextBoolean(),
-          (KeyspaceChange.Quorums) value(KeyspaceChange.Quorums.class, "quorums"), (Defaults) value(Defaults.class, "defaults"));
+          (KeyspaceChange.Quorums) value(KeyspaceChange.Quorums.class, "quorums"),
+          (Defaults) value(Defaults.class, "defaults"));
     } else if (type == PartitionTable.class) {
       return random.nextInt(4) == 0 ? null : table();
     } else if (type == PartitionTable.Entry.class) {

@@ -1,11 +1,11 @@
 package io.cartwheel.cluster.node;
 
-import io.cartwheel.cluster.ring.Defaults;
 import static io.cartwheel.cluster.node.SimulatedCluster.keyspace;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.cartwheel.cluster.node.PolicyModel.Name;
 import io.cartwheel.cluster.ring.Database;
+import io.cartwheel.cluster.ring.Defaults;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.KeyspaceEdit;
@@ -120,7 +120,9 @@ class EffectivePolicyTest {
         cluster.<String>call(
             done ->
                 admin.change(
-                    all -> (deletes ? edit.asDelete() : edit.asSet(Defaults.EVENTUAL)).apply(all), false, done),
+                    all -> (deletes ? edit.asDelete() : edit.asSet(Defaults.EVENTUAL)).apply(all),
+                    false,
+                    done),
             "command");
 
     history.add((deletes ? "DEL '" : "SET '") + name.text() + "' " + words + ": " + refusal);

@@ -1,6 +1,5 @@
 package io.cartwheel.cluster.node;
 
-import io.cartwheel.cluster.ring.FileKeyspaces;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.environment.DiskSpace;
 import io.cartwheel.cluster.kit.PlainPeers;
@@ -12,6 +11,7 @@ import io.cartwheel.cluster.message.ForwardMessages.Write.Kind;
 import io.cartwheel.cluster.request.Coordinator.GetRequest;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.ring.FileKeyspaces;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.MachineIdentity;
 import io.cartwheel.cluster.ring.Member;
@@ -104,10 +104,11 @@ final class NettyCluster implements AutoCloseable {
             new NodeSettings(
                 "sockets",
                 32,
-                FileKeyspaces.of(new Keyspaces(
-                    List.of(
-                        SimulatedCluster.keyspace("", 3, 2, 2),
-                        SimulatedCluster.keyspace("one:", 3, 2, 1)))),
+                FileKeyspaces.of(
+                    new Keyspaces(
+                        List.of(
+                            SimulatedCluster.keyspace("", 3, 2, 2),
+                            SimulatedCluster.keyspace("one:", 3, 2, 1)))),
                 new NodeSettings.Self(
                     new NodeName(name),
                     "",

@@ -1,6 +1,5 @@
 package io.cartwheel.cluster.node;
 
-import io.cartwheel.cluster.ring.FileKeyspaces;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -15,6 +14,7 @@ import io.cartwheel.cluster.membership.stored.StoredRing;
 import io.cartwheel.cluster.message.StreamMessages.FetchPage;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
+import io.cartwheel.cluster.ring.FileKeyspaces;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.state.Condition;
@@ -152,7 +152,8 @@ class SalvageTest {
         new Keyspaces(
             List.of(
                 SimulatedCluster.keyspace("", 3, 2, 2), SimulatedCluster.keyspace("a", 1, 1, 1)));
-    StoredRing ring = StoredRing.read(NodeStore.peek(node.disk), FileKeyspaces.of(cluster.keyspaces));
+    StoredRing ring =
+        StoredRing.read(NodeStore.peek(node.disk), FileKeyspaces.of(cluster.keyspaces));
     StoredRing withOneCopy = new StoredRing(ring.ownership(), oneCopy, 3);
 
     assertFalse(needsOperator(NodeStore.ROWS, ring));

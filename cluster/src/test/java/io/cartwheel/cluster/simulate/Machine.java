@@ -1,6 +1,5 @@
 package io.cartwheel.cluster.simulate;
 
-import io.cartwheel.cluster.ring.FileKeyspaces;
 import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.format.VersionRange;
 import io.cartwheel.cluster.kit.CacheWrite;
@@ -20,6 +19,7 @@ import io.cartwheel.cluster.node.NodeSettings;
 import io.cartwheel.cluster.replica.RowProbe;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.ClientSettings;
+import io.cartwheel.cluster.ring.FileKeyspaces;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.threshold.ClusterThreshold;
@@ -315,7 +315,7 @@ final class Machine extends SimulatedMachine<LoggedDisk> {
     return new NodeSettings(
         "simulated",
         around.plan.partitions(),
-FileKeyspaces.of(around.plan.keyspaces()),
+        FileKeyspaces.of(around.plan.keyspaces()),
         self,
         peering(seeds, false),
         timeouts(),

@@ -45,7 +45,8 @@ record KeyspaceLine(Map<String, String> pairs) {
     Keyspaces all = present;
     for (KeyspaceLine line : parse(lines)) {
       Keyspace restored = line.forReading();
-      if (!keepsExisting || present.all().stream().noneMatch(one -> one.path().equals(restored.path()))) {
+      if (!keepsExisting
+          || present.all().stream().noneMatch(one -> one.path().equals(restored.path()))) {
         all = all.with(restored);
       }
     }
@@ -70,7 +71,9 @@ record KeyspaceLine(Map<String, String> pairs) {
   boolean weakens(Keyspaces present) {
     return present.anyKey(
         present.with(forReading()),
-        (from, to) -> to.consistency().compareTo(from.consistency()) < 0 || (from.fsync() == Keyspace.Fsync.ALWAYS && to.fsync() != Keyspace.Fsync.ALWAYS));
+        (from, to) ->
+            to.consistency().compareTo(from.consistency()) < 0
+                || (from.fsync() == Keyspace.Fsync.ALWAYS && to.fsync() != Keyspace.Fsync.ALWAYS));
   }
 
   private boolean isOfAllDatabases() {
@@ -119,7 +122,10 @@ record KeyspaceLine(Map<String, String> pairs) {
     return words;
   }
 
-  /** Only as much of it as decides what a key shows, takes and promises, and whether a flush deletes it. */
+  /**
+   * Only as much of it as decides what a key shows, takes and promises, and whether a flush deletes
+   * it.
+   */
   private Keyspace forReading() {
     Map<String, String> options = new HashMap<>(pairs);
     options.keySet().retainAll(Set.of(KeyspaceOptions.FLUSH, KeyspaceOptions.CONSISTENCY));
@@ -131,7 +137,9 @@ record KeyspaceLine(Map<String, String> pairs) {
             1,
             Keyspace.Conflicts.valueOf(get("conflicts").toUpperCase(Locale.ROOT)),
             0,
-get("fsync").equals("always") && !get("durable-replicas").equals("1") ? Keyspace.Fsync.ALWAYS : Keyspace.Fsync.NO)
+            get("fsync").equals("always") && !get("durable-replicas").equals("1")
+                ? Keyspace.Fsync.ALWAYS
+                : Keyspace.Fsync.NO)
         .with(KeyspaceOptions.DEFAULTS.with(options));
   }
 }

@@ -1,7 +1,6 @@
 package io.cartwheel.server.backup;
 
 import io.cartwheel.cluster.ring.Consistency;
-import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.server.backup.RestoreOptions.Kind;
@@ -55,7 +54,10 @@ final class TargetCheck {
     Keyspaces present = KeyspaceLine.keyspacesOf(target);
     Keyspaces planned =
         defines && !run.skipped().contains(Kind.KEYSPACES)
-            ? KeyspaceLine.overlaid(present, definitions.toRestore(run.skipped(), target).keyspaces(), run.mode() == Mode.MERGE)
+            ? KeyspaceLine.overlaid(
+                present,
+                definitions.toRestore(run.skipped(), target).keyspaces(),
+                run.mode() == Mode.MERGE)
             : present;
     if (present.anyKey(planned, (from, to) -> to.isLinearizable() && !from.isLinearizable())) {
       requireFitForLinearizable(members);
@@ -72,8 +74,6 @@ final class TargetCheck {
     }
     return new Verdict(unfit, siblings);
   }
-
-
 
   /** Without the nodes that wait to join, whose lines do not tell whether they are reachable. */
   private List<Map<String, String>> members() throws IOException {

@@ -1,6 +1,5 @@
 package io.cartwheel.server.setup;
 
-import io.cartwheel.server.settings.Settings;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.typesafe.config.ConfigUtil;
@@ -10,6 +9,7 @@ import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.KeyspaceEdit;
 import io.cartwheel.cluster.ring.KeyspaceOptions;
 import io.cartwheel.cluster.ring.Keyspaces;
+import io.cartwheel.server.settings.Settings;
 import io.cartwheel.server.support.UserError;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -21,18 +21,23 @@ import java.util.Set;
  * The keyspaces of a new cluster, as the options name them.
  *
  * @param level the consistency level of all other keys
- * @param fsync of those keys; empty for a cluster from before 1.8.0, whose files must stay as they are
+ * @param fsync of those keys; empty for a cluster from before 1.8.0, whose files must stay as they
+ *     are
  * @param caches each as {@code PREFIX=SIZE}
  */
 public record KeyspacePlan(
-    String level, String fsync, List<String> caches, List<String> eventual, List<String> linearizable) {
- public static final List<String> FSYNC_MODES = List.of("always", "everysec");
+    String level,
+    String fsync,
+    List<String> caches,
+    List<String> eventual,
+    List<String> linearizable) {
+  public static final List<String> FSYNC_MODES = List.of("always", "everysec");
 
   private static final long MIB = 1 << 20;
 
   /** The options that come closest to a member's keyspaces; the cluster itself keeps the rest. */
   static KeyspacePlan of(Settings member) {
- Keyspaces keyspaces = member.keyspaces();
+    Keyspaces keyspaces = member.keyspaces();
     List<String> caches = new ArrayList<>();
     List<String> eventual = new ArrayList<>();
     List<String> linearizable = new ArrayList<>();
@@ -49,8 +54,11 @@ public record KeyspacePlan(
       }
     }
     Keyspace others = keyspaces.at(Database.ALL, "");
-    boolean isCurrent = member.isGiven("keyspaces.default.fsync") && (others.isLinearizable() || others.conflicts() == Keyspace.Conflicts.TOKENS);
-    String fsync = !isCurrent ? "" : others.fsync() == Keyspace.Fsync.ALWAYS ? "always" : "everysec";
+    boolean isCurrent =
+        member.isGiven("keyspaces.default.fsync")
+            && (others.isLinearizable() || others.conflicts() == Keyspace.Conflicts.TOKENS);
+    String fsync =
+        !isCurrent ? "" : others.fsync() == Keyspace.Fsync.ALWAYS ? "always" : "everysec";
     return new KeyspacePlan(others.consistency().word(), fsync, caches, eventual, linearizable);
   }
 
@@ -74,7 +82,8 @@ public record KeyspacePlan(
     }
     Set<String> seen = new HashSet<>();
     List<String> lines = new ArrayList<>();
-    // Every keyspace inherits conflicts, so one that is added by hand shows plain clients no siblings either.
+    // Every keyspace inherits conflicts, so one that is added by hand shows plain clients no
+    // siblings either.
     lines.add("default { consistency = " + parsedLevel().word() + otherDefaults() + " }");
     String unsynced = fsync.isEmpty() ? "" : ", fsync = everysec";
     for (String cache : caches) {

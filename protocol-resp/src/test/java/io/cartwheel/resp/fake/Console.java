@@ -1,10 +1,9 @@
 package io.cartwheel.resp.fake;
 
-import io.cartwheel.resp.acl.PeerProtection;
-import io.cartwheel.cluster.format.DataFormat;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.Unbounded;
 import io.cartwheel.cluster.memory.MemoryUse;
@@ -19,6 +18,7 @@ import io.cartwheel.cluster.threshold.Threshold;
 import io.cartwheel.resp.acl.AccessControl;
 import io.cartwheel.resp.acl.Account;
 import io.cartwheel.resp.acl.AclSettings;
+import io.cartwheel.resp.acl.PeerProtection;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandTable;
@@ -369,7 +369,13 @@ public final class Console implements Services {
   @Override
   public AccessControl acl() {
     return new AccessControl(
-        new AccessControl.Ports(new LocalSystemDatabase(), () -> true, false, new PeerProtection(DataFormat.SUPPORTED::newest, () -> false), clock, metrics),
+        new AccessControl.Ports(
+            new LocalSystemDatabase(),
+            () -> true,
+            false,
+            new PeerProtection(DataFormat.SUPPORTED::newest, () -> false),
+            clock,
+            metrics),
         Rights.catalogOf(commands),
         () -> AclSettings.DEFAULT);
   }

@@ -1,6 +1,5 @@
 package io.cartwheel.resp.simulate;
 
-import io.cartwheel.cluster.ring.FileKeyspaces;
 import io.cartwheel.cluster.kit.FakeEventLoop;
 import io.cartwheel.cluster.kit.SimulatedDisk;
 import io.cartwheel.cluster.kit.SimulatedMachine;
@@ -13,6 +12,7 @@ import io.cartwheel.cluster.node.Node;
 import io.cartwheel.cluster.node.NodeSettings;
 import io.cartwheel.cluster.node.RingAdmin;
 import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.ring.FileKeyspaces;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.threshold.ClusterThreshold;

@@ -72,7 +72,8 @@ public final class KeyspaceCommand {
     try {
       KeyspaceEdit parsed =
           new KeyspaceEdit(prefix(call.arg(3)), words, call.services().config().databases());
-      UnaryOperator<Keyspaces> edit = action.equals("SET") ? parsed.asSet(admin.defaults()) : parsed.asDelete();
+      UnaryOperator<Keyspaces> edit =
+          action.equals("SET") ? parsed.asSet(admin.defaults()) : parsed.asDelete();
       return new Plan.Task(done -> admin.change(edit, isForced, replying(done)));
     } catch (IllegalArgumentException refused) {
       throw new ReplyException(Reply.err(String.valueOf(refused.getMessage())));
