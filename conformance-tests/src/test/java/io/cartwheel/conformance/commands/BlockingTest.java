@@ -135,23 +135,30 @@ class BlockingTest {
     assertEquals(List.of("{prefer}low", "c"), texts(waiters.get(2)));
   }
 
+  /** These keys are eventual, because pops that run as transactions are served node by node. */
   @Test
   void consumersOfSeveralStreams_shareABacklog(TestCluster cluster) throws IOException {
     RawClient writer = connect(cluster.node(0));
-    writer.call("XGROUP", "CREATE", "{share}a", "g", "$", "MKSTREAM");
-    writer.call("XGROUP", "CREATE", "{share}b", "g", "$", "MKSTREAM");
+    writer.call("XGROUP", "CREATE", "newest:{share}a", "g", "$", "MKSTREAM");
+    writer.call("XGROUP", "CREATE", "newest:{share}b", "g", "$", "MKSTREAM");
     List<RawClient> consumers = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
       consumers.add(
           blocked(
               cluster.node(i % 2),
-              "XREADGROUP GROUP g c" + i + " COUNT 1 BLOCK 0 STREAMS {share}a {share}b > >"));
+              "XREADGROUP GROUP g c"
+                  + i
+                  + " COUNT 1 BLOCK 0 STREAMS newest:{share}a newest:{share}b > >"));
     }
     writer.call(
-        "EVAL", "for i = 1, 4 do redis.call('xadd', KEYS[1], i, 'f', 'v') end", "1", "{share}b");
+        "EVAL",
+        "for i = 1, 4 do redis.call('xadd', KEYS[1], i, 'f', 'v') end",
+        "1",
+        "newest:{share}b");
     for (int i = 0; i < consumers.size(); i++) {
       String reply = consumers.get(i).read();
-      assertTrue(reply.contains("{share}b") && reply.contains("\r\n" + (i + 1) + "-0\r\n"), reply);
+      assertTrue(
+          reply.contains("newest:{share}b") && reply.contains("\r\n" + (i + 1) + "-0\r\n"), reply);
     }
   }
 

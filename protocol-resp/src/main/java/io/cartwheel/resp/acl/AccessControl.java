@@ -154,7 +154,9 @@ public final class AccessControl {
       return encoded;
     }
     LOG.info("aclfile is too large to be sent to gateways; ACL LOAD gives its users to all nodes");
-    return new Logins(requirepass, null).encode();
+    // A gateway that does not learn the rules of the default user must admit nobody as that user.
+    boolean hasRules = !store.initial().getOrDefault(User.DEFAULT_NAME, User.DEFAULT).isBuiltIn();
+    return new Logins(hasRules ? Logins.UNKNOWN_PASSWORD : requirepass, null).encode();
   }
 
   public AclLog log() {

@@ -23,6 +23,10 @@ record Logins(Passwords requirepass, @Nullable Map<String, User> fileUsers) {
   /** The logins share a connection with the heartbeats, which they must not hold up. */
   static final int MAX_BYTES = 1 << 20;
 
+  /** No password has this hash. */
+  static final Passwords UNKNOWN_PASSWORD =
+      new Passwords(Passwords.Kind.LISTED, List.of("0".repeat(64)));
+
   byte[] encode() {
     ByteWriter out =
         new ByteWriter()
