@@ -73,7 +73,8 @@ final class HeadDraft {
   }
 
   private Reading shown(Row row) {
-    return Reading.of(row, keyspace.showsNewest(row), writer.execution().nowMillis());
+    return Reading.of(
+        row, keyspace.showsNewest(row.hasTokenWrite()), writer.execution().nowMillis());
   }
 
   /** The values that the key shows once it has no elements. */

@@ -1,6 +1,5 @@
 package io.cartwheel.cluster.ring;
 
-import io.cartwheel.cluster.version.Row;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -112,9 +111,9 @@ public record Keyspace(
     return isCache() || conflicts == Conflicts.SIBLINGS;
   }
 
-  /** Whether a plain read of this row shows only the latest of its concurrent values. */
-  public boolean showsNewest(Row row) {
-    return conflicts == Conflicts.NEWEST || (conflicts == Conflicts.TOKENS && !row.hasTokenWrite());
+  /** Whether a plain read shows only the latest of a row's concurrent values. */
+  public boolean showsNewest(boolean hasTokenWrite) {
+    return conflicts == Conflicts.NEWEST || (conflicts == Conflicts.TOKENS && !hasTokenWrite);
   }
 
   /** Whether commands with a token take the path of eventual keys, although these keys are not. */

@@ -104,7 +104,7 @@ final class KeyAssembler {
     }
 
     private List<Sibling> shown(Row row) {
-      return Reading.of(row, keyspaces.of(key).showsNewest(row), nowMillis).live();
+      return Reading.of(row, keyspaces.of(key).showsNewest(row.hasTokenWrite()), nowMillis).live();
     }
 
     void add(EntryId id, Row row) throws IOException {
@@ -168,7 +168,8 @@ final class KeyAssembler {
       // conflicts = tokens it has only what is shown.
       Keyspace keyspace = keyspaces.of(key);
       boolean dropsHidden =
-          keyspace.conflicts() == Keyspace.Conflicts.TOKENS && keyspace.showsNewest(strings);
+          keyspace.conflicts() == Keyspace.Conflicts.TOKENS
+              && keyspace.showsNewest(strings.hasTokenWrite());
       List<Sibling> values =
           dropsHidden
               ? new ArrayList<>(shown)

@@ -276,7 +276,9 @@ public final class GetOperation {
   static Reading show(RequestShard shard, Keyspace keyspace, Row row, long askedMillis) {
     long nowMillis = row.mayExpire() ? shard.hybrid().expiry().nowMillis() : 0;
     // A later write was live when it was made, so its timestamp need not be trusted here.
-    Reading reading = Reading.of(row, keyspace.showsNewest(row), Math.min(askedMillis, nowMillis));
+    Reading reading =
+        Reading.of(
+            row, keyspace.showsNewest(row.hasTokenWrite()), Math.min(askedMillis, nowMillis));
     shard.metrics().siblingsPerRead.update(reading.live().size());
     return row.mayExpire() ? reading.at(ReadInstant.of(row, askedMillis, nowMillis)) : reading;
   }

@@ -116,7 +116,7 @@ public final class ConflictIndex implements RowListener, Summarizer {
     if (row.count() < 2 || key.database() == Database.SYSTEM) {
       return NO_CONFLICT;
     }
-    boolean newest = shard.ring().keyspaces().of(key).showsNewest(row);
+    boolean newest = shard.ring().keyspaces().of(key).showsNewest(row.hasTokenWrite());
     long[] ends =
         Reading.of(row, newest, nowMillis()).live().stream()
             .mapToLong(Sibling::expiryMillis)

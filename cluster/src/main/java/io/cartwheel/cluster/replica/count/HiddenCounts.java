@@ -31,7 +31,7 @@ final class HiddenCounts implements RowListener, RowSurvey.Surveyor {
     private long hiddenUntil(EntryId key, Row row) {
       return row.count() > 1
               && key instanceof Key
-              && HiddenValues.haveAllLost(row, keyspaces.of(key).showsNewest(row))
+              && HiddenValues.haveAllLost(row, keyspaces.of(key).showsNewest(row.hasTokenWrite()))
           ? LiveCount.liveUntil(row)
           : LiveCount.DEAD;
     }
