@@ -130,6 +130,7 @@ class PagedRestoreTest extends BackupFixture {
       members.add(connectAtOnce(new OneNode(temporary.resolve("member-" + port), settings)));
     }
     for (RedisConnection member : members) {
+      awaitKeyspaces(member);
       while (!ask(member, "RING OKTOSTOP").contains("OK]")
           || sum(members, "ring_partitions_not_current") > 0) {
         Thread.sleep(50);

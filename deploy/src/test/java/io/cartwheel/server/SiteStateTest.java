@@ -76,6 +76,8 @@ class SiteStateTest extends BackupFixture {
             "1",
             "cluster.partitions",
             "4",
+            "keyspaces.default.consistency",
+            "eventual",
             "keyspaces.default.conflicts",
             "newest"));
   }
