@@ -20,8 +20,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("upgrade")
 @Timeout(900)
 class KeptDefaultsTest {
-  private static final String OLD =
-      "(?s).*conflicts=siblings.*fsync=everysec.*consistency=eventual.*";
+  private static final String OLD = "conflicts=siblings default-ttl=0ms fsync=everysec";
 
   @Test
   void defaults_outlastTheUpgrade_alsoAtEmptiedAndAddedMembers() {
@@ -41,8 +40,10 @@ class KeptDefaultsTest {
       FaultyCluster.awaitWhole(cluster);
       TestNode added = cluster.add(KillTest.PATIENT).start();
       Await.quietly(
-          "the plan takes the node", 60_000, () -> added.ask("RING", "JOIN").equals("+OK"));
-      Await.quietly("the join begins", 60_000, () -> added.ask("RING", "COMMIT").equals("+OK"));
+          "the plan takes the node",
+          60_000,
+          () -> first.ask("RING", "JOIN", "127.0.0.1:" + added.port()).equals("+OK"));
+      Await.quietly("the join begins", 60_000, () -> first.ask("RING", "COMMIT").equals("+OK"));
       FaultyCluster.awaitWhole(cluster);
 
       cluster.nodes().forEach(KeptDefaultsTest::assertAsBefore);
@@ -58,7 +59,9 @@ class KeptDefaultsTest {
               node.without("cartwheel.cluster.secret")
                   .with("cartwheel.requirepass=open-sesame")
                   .withLogin(SocketFactory.getDefault(), "open-sesame"));
-      PreviousRelease.V1_7_0.start(cluster);
+      cluster.nodes().forEach(node -> node.withJars(PreviousRelease.V1_7_0.jars()).start());
+      awaitContact(cluster);
+      PreviousRelease.awaitStatus(cluster, "state=finalized");
 
       upgrade(cluster);
       String refusal = cluster.node(0).ask("RING", "UPGRADE", "FINALIZE");
@@ -81,13 +84,22 @@ class KeptDefaultsTest {
     for (TestNode node : cluster.nodes()) {
       node.stop();
       node.withOwnClasses().start();
-      FaultyCluster.awaitWhole(cluster);
+      awaitContact(cluster);
+    }
+  }
+
+  private static void awaitContact(TestCluster cluster) {
+    for (TestNode node : cluster.nodes()) {
+      Await.quietly(
+          "contact with all members",
+          120_000,
+          () -> node.ask("INFO", "ring").contains("members_reachable:3"));
     }
   }
 
   private static void assertAsBefore(TestNode node) {
     String keyspaces = node.ask("RING", "KEYSPACE", "LIST");
-    assertTrue(keyspaces.matches(OLD), keyspaces);
+    assertTrue(keyspaces.contains(OLD) && !keyspaces.contains("transactional"), keyspaces);
     assertEquals(
         List.of("rice", "tea"),
         RedisCli.run(node.port(), "GET", "cart").lines().skip(1).sorted().toList());
