@@ -51,7 +51,7 @@ public interface KeyspaceAdmin {
   /** The keyspaces that requests go by at this node now. */
   Keyspaces inEffect();
 
-  /** Those of the cluster; until the node has a ring, those of a new one. */
+  /** The defaults of the cluster; until the node has a ring, those of a new cluster. */
   Defaults defaults();
 
   KeyPolicy policyOf(Key key);

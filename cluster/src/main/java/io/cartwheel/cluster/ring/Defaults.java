@@ -14,7 +14,7 @@ public enum Defaults {
   /** Transactional keys that take tokens, fsync = always, and counts of the whole cluster. */
   SAFE;
 
-  /** Of a cluster that is founded at this version. */
+  /** The defaults of a cluster that is founded at this version. */
   public static Defaults ofNewCluster(int clusterVersion) {
     return Feature.TOKENS.isActiveAt(clusterVersion) ? SAFE : EVENTUAL;
   }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record FileKeyspaces(Keyspaces withSafeDefaults, Keyspaces withEventualDefaults) {
-  /** Of a file that names every setting. */
+  /** The keyspaces of a file that names every setting. */
   public static FileKeyspaces of(Keyspaces named) {
     return new FileKeyspaces(named, named);
   }

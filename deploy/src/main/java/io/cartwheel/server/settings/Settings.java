@@ -88,7 +88,7 @@ public final class Settings extends SettingValues {
     return overridden;
   }
 
-  /** As they would be in a new cluster. */
+  /** The keyspaces as they would be in a new cluster. */
   public Keyspaces keyspaces() {
     return keyspaces.withSafeDefaults();
   }
