@@ -36,6 +36,11 @@ public interface BlockingQueues {
    */
   boolean isTurnOf(Claim claim, Line line, long supply);
 
+  /** Whether any client has a place at the key. */
+  default boolean isAwaited(Key key) {
+    return false;
+  }
+
   /**
    * Whether the place is new, and would take from the room that is kept for commands on few keys.
    */

@@ -415,6 +415,13 @@ public final class Draft {
     return edits.writes();
   }
 
+  /**
+   * Whether a change since the last call can end the wait of a client that is blocked on the key.
+   */
+  public boolean takeMayWake() {
+    return edits.takeMayWake();
+  }
+
   /** Grows with each change of the key or an element. */
   int revision() {
     return head.writes() + edits.writes();

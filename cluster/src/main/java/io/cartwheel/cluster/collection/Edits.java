@@ -48,6 +48,7 @@ final class Edits {
 
   private int expired;
   private boolean isEdited;
+  private boolean mayWake;
   private long elementsRead;
   private int writes;
   private long writtenBytes;
@@ -260,6 +261,7 @@ final class Edits {
     if (logsUndo && known.isChanged()) {
       undo = new Undo(known, before, undo);
     }
+    mayWake |= element != null && known.kind().isAwaited() && !Element.isIn(before);
     counts[known.kind().code()] += (element == null ? 0 : 1) - (Element.isIn(before) ? 1 : 0);
     if (!known.isChanged()) {
       changed.add(known);
@@ -286,6 +288,8 @@ final class Edits {
 
   /** Deletes all elements. */
   void clear() {
+    // The consumers of a stream that goes get an error.
+    mayWake |= type() == Sibling.STREAM;
     // A savepoint may refer to the old list.
     changed = changed.isEmpty() ? changed : new ArrayList<>();
     Arrays.fill(counts, 0);
@@ -293,6 +297,13 @@ final class Edits {
     index.clear();
     isCleared = true;
     read = new LinkedHashMap<>();
+  }
+
+  /** As {@link Draft#takeMayWake}. */
+  boolean takeMayWake() {
+    boolean taken = mayWake;
+    mayWake = false;
+    return taken;
   }
 
   boolean isCleared() {

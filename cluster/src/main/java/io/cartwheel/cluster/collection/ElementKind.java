@@ -89,6 +89,11 @@ public enum ElementKind {
     return stored[0] == GAP.code || (stored[0] == STREAM_STATE.code && stored.length == 2);
   }
 
+  /** Whether blocking commands wait for such elements. */
+  boolean isAwaited() {
+    return this == SCORE || this == ITEM || this == ENTRY;
+  }
+
   /** Whether concurrent values are bit sets, which show as their union. */
   boolean isUnited() {
     return this == FILTER_BLOCK;

@@ -2,6 +2,7 @@ package io.cartwheel.cluster.collection;
 
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.version.Reading;
+import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.VersionVector;
@@ -196,7 +197,7 @@ final class HeadDraft {
 
   private Sibling nextSibling(ValueDraft value) {
     if (edits.type() != Draft.NONE) {
-      return headWith(writer.stamp()).marked(nextImportMark());
+      return headWith(nextStamp()).marked(nextImportMark());
     }
     if (isOverwritten && !value.siblings().isEmpty()) {
       return value.toStore().marked(nextImportMark());
@@ -205,6 +206,16 @@ final class HeadDraft {
     return expiredMillis == 0
         ? writer.stamp().tombstone(isOverwritten ? Sibling.STRING : Sibling.EMPTIED)
         : writer.stamp().head(Sibling.EMPTIED, Element.NO_VALUE, expiredMillis).stripped();
+  }
+
+  /** A flush must not take the removal of expired fields for a client's later write. */
+  private Stamp nextStamp() {
+    Stamp stamp = writer.stamp();
+    if (edits.expired() == 0 || !isMaintenance() || !wasCollection()) {
+      return stamp;
+    }
+    long clientTime = original.live().get(0).clientTime();
+    return new Stamp(stamp.mint(), stamp.time(), new RequestId(RequestId.NO_PROCESS, clientTime));
   }
 
   /** A key is marked as imported only while it holds nothing that a client has written. */

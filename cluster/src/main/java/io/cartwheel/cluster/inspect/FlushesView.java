@@ -7,6 +7,7 @@ import io.cartwheel.cluster.version.ByteWriter;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The flushes of all nodes, which run in their front ends. Safe for use by all threads. */
@@ -53,6 +54,20 @@ public interface FlushesView {
   }
 
   void serveFlushes(Local local);
+
+  /**
+   * The hybrid time that separates the writes before a flush from those after it.
+   *
+   * @param present the node's hybrid clock, which is past every write that it has read
+   * @param isKnownToOwners whether the cluster version lets a deletion carry the time
+   */
+  record Cutoff(long time, LongSupplier present, boolean isKnownToOwners) {}
+
+  /**
+   * Takes a time after those of all acknowledged writes. Once {@code done} has it, on a loop of the
+   * node, the reachable members give later times to all writes.
+   */
+  void takeCutoff(Consumer<Cutoff> done);
 
   /**
    * Asks all reachable nodes.

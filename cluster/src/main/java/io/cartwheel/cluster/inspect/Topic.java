@@ -42,7 +42,9 @@ enum Topic {
   /** A question of a census, which a member passes on to one of its gateways. */
   RELAY(22),
   /** The idle times of some keys at a whole site. A gateway asks a member for all other sites. */
-  SITE_IDLE_TIMES(23);
+  SITE_IDLE_TIMES(23),
+  /** The nodes that a count of subscribers has left out, and its channels. The answer is empty. */
+  LEFT_OUT(24);
 
   /** The first byte of the question. */
   final int code;

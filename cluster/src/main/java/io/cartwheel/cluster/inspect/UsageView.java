@@ -33,12 +33,15 @@ public interface UsageView {
   /**
    * Puts a question of the front end to all nodes of this site, and leaves out those that fail.
    *
+   * @param channels whose subscribers are disconnected at the nodes that are left out; null for all
    * @param done gets null if a node has neither answered nor failed for many request timeouts
    */
-  void askSubscriptions(byte[] question, Consumer<@Nullable List<byte[]>> done);
+  void askSubscriptions(
+      byte[] question, @Nullable List<byte[]> channels, Consumer<@Nullable List<byte[]>> done);
 
   /** As {@link #askSubscriptions}, but gives the answers that arrive within one request timeout. */
-  void pollSubscriptions(byte[] question, Consumer<List<byte[]>> done);
+  void pollSubscriptions(
+      byte[] question, @Nullable List<byte[]> channels, Consumer<List<byte[]>> done);
 
   /** Sets the function that answers {@link #askClients} here. It must not block. */
   void serveClients(UnaryOperator<byte[]> answerer);

@@ -50,6 +50,8 @@ public final class BulkMessages {
   public enum Status {
     /** The lock is set, and the replica is in sync. */
     HELD,
+    /** The same, and clients are blocked on the key at this node. */
+    AWAITED,
     /** Another attempt has held the lock for a while. The executor may ask again at once. */
     WAITING,
     /** The key is being written, or the dot has been used. */
@@ -61,7 +63,11 @@ public final class BulkMessages {
   /**
    * @param digest the {@link io.cartwheel.cluster.collection.KeyDigest} if the lock is held; else 0
    */
-  public record ClaimResult(Status status, long digest) {}
+  public record ClaimResult(Status status, long digest) {
+    public boolean isHeld() {
+      return status == Status.HELD || status == Status.AWAITED;
+    }
+  }
 
   /** A {@link LockAll} whose claims wait for other attempts' locks only for a moment. */
   public record TryLockAll(LockAll all) implements AboutAttempt {

@@ -8,6 +8,9 @@ import org.jspecify.annotations.NullMarked;
 /** Reads of many small keys at one owner. They set no lock, and leave no state there. */
 @NullMarked
 public final class BulkReadMessages {
+  /** Many round trips, but so short that few keys of a busy cluster have changed within it. */
+  public static final int UNCHANGED_MILLIS = 100;
+
   /** The most keys in one request. */
   public static final int MAX_KEYS = 128;
 
@@ -47,6 +50,8 @@ public final class BulkReadMessages {
   public enum Status {
     /** The key is unlocked and committed, at an owner that counts in a quorum. */
     FOUND,
+    /** The same, and no lock of the key has ended here for {@link #UNCHANGED_MILLIS}. */
+    UNCHANGED,
     /** The key is an unpacked collection, or exceeds {@link #MAX_CONTENT_BYTES}. */
     TOO_LARGE,
     /** The owner is not in sync, or lacks the vote that the key needs. */
@@ -68,6 +73,10 @@ public final class BulkReadMessages {
   public record Answer(int index, Status status, long digest, long removals, Row row, byte[] pack) {
     public static Answer refusal(int index, Status why) {
       return new Answer(index, why, 0, 0, Row.EMPTY, NO_PACK);
+    }
+
+    public Answer unchanged() {
+      return new Answer(index, Status.UNCHANGED, digest, removals, row, pack);
     }
 
     public static Answer ofDigest(int index, long digest, long removals) {

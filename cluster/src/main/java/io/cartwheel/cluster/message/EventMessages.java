@@ -3,7 +3,9 @@ package io.cartwheel.cluster.message;
 import io.cartwheel.cluster.message.Message.Reply;
 import io.cartwheel.cluster.message.Message.Request;
 import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.version.RequestId;
 import java.util.List;
 
 /** The messages that deliver {@link ClusterEvent}s and subscribe to a key's changes. */
@@ -29,6 +31,18 @@ public final class EventMessages {
    */
   public record Track(long id, int partition, long epoch, EntryId entry, long nowMillis)
       implements Request {}
+
+  /**
+   * Asks for a {@link TransactionMessages.Verdict} once the clients that are blocked on the key
+   * have taken what an attempt has written. There is no reply if that takes too long.
+   */
+  public record AwaitServed(long id, int partition, long epoch, Key key, RequestId attemptId)
+      implements Request {
+    @Override
+    public long batchedBytes() {
+      return (long) HEADER_BYTES + key.bytes().length;
+    }
+  }
 
   /**
    * Lets the oldest blocked clients of one place take their elements, and asks who waits there

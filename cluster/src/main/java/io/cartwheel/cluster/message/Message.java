@@ -88,6 +88,7 @@ public sealed interface Message
           StreamMessages.FetchPage,
           StreamMessages.TakePartition,
           EventMessages.Track,
+          EventMessages.AwaitServed,
           VoteMessages.AskVote,
           VoteMessages.AskLoss,
           VoteMessages.Unblock,

@@ -89,14 +89,24 @@ public final class TransactionMessages {
    * @param dot the key's next; the attempt may use it and those that follow
    * @param spent the writes that the key's floor may pass
    * @param index all of the key's index that is not in its pages
+   * @param isAwaited whether clients are blocked on the key at the sender
    */
-  public record Granted(long id, Row head, Dot dot, Frontier spent, byte[] index, Excerpt excerpt)
+  public record Granted(
+      long id, Row head, Dot dot, Frontier spent, byte[] index, Excerpt excerpt, boolean isAwaited)
       implements TransactionReply {
+    public Granted(long id, Row head, Dot dot, Frontier spent, byte[] index, Excerpt excerpt) {
+      this(id, head, dot, spent, index, excerpt, false);
+    }
+
+    public Granted awaited(boolean isNow) {
+      return isNow == isAwaited ? this : new Granted(id, head, dot, spent, index, excerpt, isNow);
+    }
+
     /** As {@link Row#omittingValueOver}; only for a key without elements. */
     public Granted omittingValueOver(long bytes) {
       return head.sizeBytes() <= bytes
           ? this
-          : new Granted(id, head.omittingValueOver(bytes), dot, spent, index, excerpt);
+          : new Granted(id, head.omittingValueOver(bytes), dot, spent, index, excerpt, isAwaited);
     }
 
     @Override

@@ -67,6 +67,7 @@ final class NodeServices {
         new ClientUsage(
             data.shards.get(0),
             control::memberNames,
+            requests.notices,
             control.settings.timeouts().request(),
             NodeBudgets.ofAccessTimes(control.settings.limits()));
     this.sites = sites(control, assembly, metrics);

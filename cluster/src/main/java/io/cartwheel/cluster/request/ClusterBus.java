@@ -34,6 +34,14 @@ public interface ClusterBus {
   /** Replaces a count of clients if this node was already cut off, and has published nothing. */
   int REFUSED = -2;
 
+  /** A node's place, from 0, among so many members and gateways. */
+  record NodeRank(int index, int nodes) {}
+
+  /** This node's place, which no other has unless a node has just come or gone. */
+  default NodeRank rank() {
+    return new NodeRank(0, 1);
+  }
+
   /** Sets who hears what arrives; until then it reaches nobody. */
   void listen(Listener listener);
 

@@ -122,9 +122,10 @@ public interface Coordinator {
    * @param ranges null for whole values. Otherwise the reading may omit values, and has only their
    *     lengths and {@linkplain Reading#slicesOf these parts}
    */
-  record GetRequest(EntryId entry, int r, @Nullable List<ByteRange> ranges, boolean wantsToken) {
+  record GetRequest(
+      EntryId entry, int r, @Nullable List<ByteRange> ranges, boolean wantsToken, Caller caller) {
     public GetRequest(EntryId entry, int r, @Nullable List<ByteRange> ranges) {
-      this(entry, r, ranges, false);
+      this(entry, r, ranges, false, Caller.NONE);
     }
 
     public GetRequest(EntryId entry, int r) {
@@ -205,7 +206,7 @@ public interface Coordinator {
    *     or the index in the preference list of the node that keeps the snapshots that it reads. No
    *     replica is asked then
    */
-  record QueryRequest<R>(List<Key> keys, Update<R> update, int place) {
+  record QueryRequest<R>(List<Key> keys, Update<R> update, int place, Caller caller) {
     public static final int ANY_OWNER = -1;
 
     /**
@@ -218,6 +219,10 @@ public interface Coordinator {
      * replica and ignores locks, so what it reads may be stale.
      */
     public static final int NEAREST_COPY = -3;
+
+    public QueryRequest(List<Key> keys, Update<R> update, int place) {
+      this(keys, update, place, Caller.NONE);
+    }
   }
 
   /**

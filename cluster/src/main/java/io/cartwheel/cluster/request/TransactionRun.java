@@ -1,5 +1,8 @@
 package io.cartwheel.cluster.request;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.RequestId;
 import java.util.List;
@@ -16,6 +19,12 @@ import org.jspecify.annotations.Nullable;
  * @param <R> the transaction's result
  */
 public interface TransactionRun<R> {
+  /**
+   * A key that never exists. Transactions that scan read and validate it first, and so exclude each
+   * other. Scans ignore locks, so this one ends only after the holder's rows have been delivered.
+   */
+  Key SCAN_LOCK = new Key(Database.SYSTEM, "scan/lock".getBytes(US_ASCII));
+
   /** The id that the transaction's values bear; the same in every run. */
   RequestId id();
 
@@ -64,6 +73,24 @@ public interface TransactionRun<R> {
    * @return whether all are there already
    */
   boolean expect(List<Key> keys);
+
+  /**
+   * Whether another command of the same pipeline may follow. It may not once the run has woken
+   * blocked clients, who are to be served first.
+   */
+  boolean mayContinuePipeline();
+
+  /**
+   * Aborts the run if earlier transactions of its batch have changes, which no scan would show. The
+   * run is then repeated at the head of a batch.
+   */
+  void requireNoEarlierChanges();
+
+  /** Whether a key that the run has used lived before the changes of its batch. */
+  boolean existedBefore(Key key);
+
+  /** Aborts the run, so that it is repeated. */
+  void abort();
 
   /** Whether this run can no longer commit, and should end soon. Cheap, and from any thread. */
   boolean isAborted();

@@ -4,10 +4,12 @@ import io.cartwheel.cluster.collection.SharedSnapshot;
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.message.Attempt;
+import io.cartwheel.cluster.message.BulkReadMessages;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -113,6 +116,9 @@ public final class KeyLocks {
   private final EventLoop loop;
   private final Clock clock;
 
+  /** When a lock last ended, by the hash of its key. A restart may have ended any. */
+  private final long[] unlockedNanos = new long[1 << 13];
+
   /** Changed under this object's monitor, which only other threads need for reading. */
   private final Map<EntryId, Lock> locks = new LinkedHashMap<>();
 
@@ -122,6 +128,7 @@ public final class KeyLocks {
   KeyLocks(EventLoop loop, Clock clock) {
     this.loop = loop;
     this.clock = clock;
+    Arrays.fill(unlockedNanos, clock.monotonicNanos());
   }
 
   /** From any thread. */
@@ -159,6 +166,16 @@ public final class KeyLocks {
     }
   }
 
+  /** Whether no lock of the key has ended for {@link BulkReadMessages#UNCHANGED_MILLIS}. */
+  public boolean isLongUnlocked(Key key) {
+    return clock.monotonicNanos() - unlockedNanos[placeOf(key)]
+        > TimeUnit.MILLISECONDS.toNanos(BulkReadMessages.UNCHANGED_MILLIS);
+  }
+
+  private int placeOf(Key key) {
+    return (int) key.hash() & (unlockedNanos.length - 1);
+  }
+
   /** Whether this node's rows of the key show a part of a transaction. */
   public boolean isPartlyMerged(EntryId key) {
     Lock lock = get(key);
@@ -190,8 +207,10 @@ public final class KeyLocks {
   /** Unlocks all these keys, and then resumes those who wait for them, in order of their ranks. */
   public void unlock(List<Key> keys) {
     List<Waiter> waiters = new ArrayList<>(0);
+    long now = clock.monotonicNanos();
     synchronized (this) {
       for (Key key : keys) {
+        unlockedNanos[placeOf(key)] = now;
         waiters.addAll(Objects.requireNonNull(locks.remove(key)).waiters);
       }
       isEmpty = locks.isEmpty();

@@ -8,6 +8,9 @@ package io.cartwheel.cluster.version;
  * @param sequence its number there, 0 or more; see also {@link #withToken}
  */
 public record RequestId(long process, long sequence) {
+  /** Marks a head that no client has written. Its sequence is {@link Sibling#clientTime}. */
+  public static final long NO_PROCESS = 0;
+
   /** No process counts this far, so rows of earlier releases never have the bit. */
   private static final long TOKEN_BIT = 1L << 62;
 

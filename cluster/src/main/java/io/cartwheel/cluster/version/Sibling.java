@@ -198,6 +198,11 @@ public final class Sibling {
     return time;
   }
 
+  /** When a client last wrote the key: a head that only drops expired fields repeats that time. */
+  public long clientTime() {
+    return requestProcess == RequestId.NO_PROCESS && isCollection() ? requestSequence : time;
+  }
+
   public long expiryMillis() {
     return expiryMillis;
   }

@@ -131,6 +131,12 @@ public interface Call {
     services().coordinator().count(request.database(), request.partitions(), done);
   }
 
+  /** As {@link Coordinator#randomKey}, likewise. */
+  default void randomKey(
+      Coordinator.ScanRequest request, Consumer<Result<byte @Nullable []>> done) {
+    services().coordinator().randomKey(request.database(), request.partitions(), done);
+  }
+
   /**
    * Counts a further part of a reply that the command collects, until the command is answered. From
    * any thread.

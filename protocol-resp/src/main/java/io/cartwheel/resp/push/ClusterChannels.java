@@ -2,6 +2,7 @@ package io.cartwheel.resp.push;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.inspect.UsageView;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
@@ -17,7 +18,9 @@ import java.util.NavigableSet;
 import java.util.Queue;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -26,11 +29,14 @@ import org.jspecify.annotations.Nullable;
  * use by all threads.
  *
  * <pre>
- * counts: question = false, kind, names, [true];      answer = a count for each name
- * names:  question = true, kind, pattern, first name; answer = names, the next name if there is one
+ * counts: question = false, kind, names, [patterns, [action, hold]]
+ *         answer   = a count for each name, [granted]
+ * names:  question = true, kind, pattern, first name
+ *         answer   = names, the next name if there is one
  * </pre>
  *
- * <p>With the optional flag, a count includes the subscribers of matching patterns.
+ * <p>With the flag {@code patterns}, a count includes the subscribers of matching patterns. The
+ * action is one of a {@link CountHold}.
  */
 @NullMarked
 public final class ClusterChannels {
@@ -51,6 +57,8 @@ public final class ClusterChannels {
   private final PushRouter router;
   private final Channels own;
   private final UsageView cluster;
+  private final EventLoop loop;
+  private final ChannelHolds holds;
 
   /**
    * Only the first listing runs, so that only one holds names. The others are bounded as commands
@@ -58,7 +66,9 @@ public final class ClusterChannels {
    */
   private final Queue<Listing> listings = new ArrayDeque<>();
 
-  public ClusterChannels(PushRouter router, UsageView cluster) {
+  public ClusterChannels(PushRouter router, UsageView cluster, EventLoop loop) {
+    this.loop = loop;
+    this.holds = new ChannelHolds(loop);
     this.router = router;
     this.own = router.channels();
     this.cluster = cluster;
@@ -87,6 +97,7 @@ public final class ClusterChannels {
     long[] sums = new long[page.size()];
     ask(
         question(false, kind).writeList(page, ClusterChannels::writeName),
+        bytesOf(page),
         in -> Arrays.setAll(sums, i -> sums[i] + in.readVarint()),
         () -> {
           for (int i = 0; i < sums.length; i++) {
@@ -98,24 +109,57 @@ public final class ClusterChannels {
         done);
   }
 
-  /**
-   * Counts the subscribers that a message would reach. A node that does not answer in time has
-   * none, because the script that asks holds locks, and PUBLISH has no error for it.
-   */
-  public void countReceivers(Channels.Kind kind, String channel, Consumer<Long> done) {
-    ByteWriter question =
-        question(false, kind).writeList(List.of(channel), ClusterChannels::writeName);
-    if (kind == Channels.Kind.CHANNEL) {
-      question.writeBoolean(true);
-    }
-    cluster.pollSubscriptions(
-        question.finish(),
-        answers -> done.accept(answers.stream().mapToLong(ClusterChannels::countIn).sum()));
+  /** What scripts hold of this node's channels. */
+  public ChannelHolds holds() {
+    return holds;
   }
 
-  private static long countIn(byte[] answer) {
+  /**
+   * Begins the hold of a script's run.
+   *
+   * @param id which no other run has
+   */
+  public CountHold newHold(String id, BooleanSupplier isAborted) {
+    return new CountHold(this, loop, id, isAborted);
+  }
+
+  /** Gives the sum of the channels' subscribers, or {@link CountHold#REFUSED}. */
+  void askForHold(
+      CountHold.Action action,
+      String id,
+      Channels.Kind kind,
+      List<String> channels,
+      Consumer<Long> done) {
+    ByteWriter question = question(false, kind).writeList(channels, ClusterChannels::writeName);
+    question
+        .writeBoolean(kind == Channels.Kind.CHANNEL)
+        .writeVarint(CountHold.Action.ALL.indexOf(action))
+        .writeString(id);
+    cluster.pollSubscriptions(
+        question.finish(),
+        bytesOf(channels),
+        answers -> {
+          long[] counts =
+              answers.stream().mapToLong(answer -> countIn(answer, channels.size())).toArray();
+          done.accept(
+              LongStream.of(counts).anyMatch(count -> count == CountHold.REFUSED)
+                  ? CountHold.REFUSED
+                  : LongStream.of(counts).sum());
+        });
+  }
+
+  private static List<byte[]> bytesOf(List<String> names) {
+    return names.stream().map(name -> name.getBytes(ISO_8859_1)).toList();
+  }
+
+  private static long countIn(byte[] answer, int channels) {
     try {
-      return new ByteReader(answer).readVarint();
+      ByteReader in = new ByteReader(answer);
+      long count = 0;
+      for (int i = 0; i < channels; i++) {
+        count += in.readVarint();
+      }
+      return in.remaining() == 0 || in.readBoolean() ? count : CountHold.REFUSED;
     } catch (MalformedException e) {
       return 0;
     }
@@ -149,9 +193,14 @@ public final class ClusterChannels {
   }
 
   private void ask(
-      ByteWriter question, Consumer<ByteReader> onEach, Runnable onAll, Consumer<Reply> onError) {
+      ByteWriter question,
+      @Nullable List<byte[]> channels,
+      Consumer<ByteReader> onEach,
+      Runnable onAll,
+      Consumer<Reply> onError) {
     cluster.askSubscriptions(
         question.finish(),
+        channels,
         answers -> {
           if (answers == null) {
             onError.accept(NO_ANSWER);
@@ -178,11 +227,13 @@ public final class ClusterChannels {
     if (!asksForNames) {
       List<String> channels = question.readList(ClusterChannels::readName);
       boolean addsPatterns = question.remaining() > 0 && question.readBoolean();
+      boolean isOfHold = question.remaining() > 0;
+      boolean isGranted = isOfHold && changeHold(question, channels);
       for (String channel : channels) {
         out.writeVarint(
             own.count(kind, channel) + (addsPatterns ? own.countByPatterns(channel) : 0));
       }
-      return out.finish();
+      return (isOfHold ? out.writeBoolean(isGranted) : out).finish();
     }
     GlobPattern pattern = new GlobPattern(question.readBytes());
     Iterator<String> names = own.namesFrom(kind, readName(question)).iterator();
@@ -195,6 +246,20 @@ public final class ClusterChannels {
       writeName(out, names.next());
     }
     return out.finish();
+  }
+
+  private boolean changeHold(ByteReader question, List<String> channels) {
+    CountHold.Action action =
+        CountHold.Action.ALL.get(question.readVarint(CountHold.Action.ALL.size() - 1));
+    String id = question.readString();
+    switch (action) {
+      case HOLD, HOLD_ALL -> {
+        return holds.tryHold(id, action == CountHold.Action.HOLD ? channels : null);
+      }
+      case RENEW -> holds.renew(id);
+      case RELEASE -> holds.release(id);
+    }
+    return true;
   }
 
   private static List<String> takePage(Iterator<String> names) {
@@ -254,6 +319,7 @@ public final class ClusterChannels {
       writeName(question, first);
       ask(
           question,
+          null,
           in -> {
             names.addAll(in.readList(ClusterChannels::readName));
             if (in.readBoolean()) {

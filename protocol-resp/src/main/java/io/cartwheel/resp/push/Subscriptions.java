@@ -2,6 +2,7 @@ package io.cartwheel.resp.push;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.cartwheel.resp.protocol.GlobPattern;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.Channels.Kind;
 import java.util.ArrayList;
@@ -11,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,6 +72,30 @@ public final class Subscriptions {
     }
     return new Reply.Pushes(
         confirmations.isEmpty() ? List.of(confirmation(kind, "unsubscribe", null)) : confirmations);
+  }
+
+  /**
+   * Accepts the channels whose subscribers change if these subscriptions begin or end.
+   *
+   * @param changed none for all of that kind that it has
+   */
+  public Predicate<String> channelsOf(Kind kind, List<String> changed) {
+    Set<String> all = Set.copyOf(changed.isEmpty() ? of(kind) : changed);
+    return kind != Kind.PATTERN
+        ? all::contains
+        : channel ->
+            all.stream()
+                .anyMatch(pattern ->
+                    new GlobPattern(pattern.getBytes(ISO_8859_1))
+                        .matches(channel.getBytes(ISO_8859_1)));
+  }
+
+  /** The same for all its subscriptions. */
+  public Predicate<String> channels() {
+    return Stream.of(Kind.values())
+        .map(kind -> channelsOf(kind, List.of()))
+        .reduce(Predicate::or)
+        .orElseThrow();
   }
 
   /** Unsubscribes from everything without a word. */

@@ -1,7 +1,6 @@
 package io.cartwheel.resp.server;
 
 import io.cartwheel.cluster.environment.EventLoop;
-import io.cartwheel.cluster.request.Caller;
 import io.cartwheel.resp.command.ServerConfig;
 import io.cartwheel.resp.command.session.Client.ReplyMode;
 import io.cartwheel.resp.metrics.FrontMetrics;
@@ -79,7 +78,8 @@ final class Session implements SessionTurn.Host {
     this.scheduler = scheduler;
     this.services = services;
     this.metrics = services.frontMetrics();
-    this.caller = new SessionCaller(scheduler.pauses);
+    this.caller =
+        new SessionCaller(scheduler.pauses, services.clock(), metrics.connectionsAbandoned);
     ServerConfig config = services.config();
     long shareBytes = config.clientsMaxMemoryBytes() / 2;
     RespLimits wordLimits = config.wordLimits();
@@ -133,7 +133,7 @@ final class Session implements SessionTurn.Host {
   }
 
   @Override
-  public Caller caller() {
+  public SessionCaller caller() {
     return caller;
   }
 

@@ -31,7 +31,7 @@ final class SessionClosing {
     QUITTING,
     /** The input has ended, no further command is parsed, and the last replies are leaving. */
     FLUSHING,
-    /** The connection has broken or was killed, and commands that have not begun never will. */
+    /** The connection was killed or given up, and commands that have not begun never will. */
     GONE;
 
     /** Returns {@code next}, and fails unless it is this phase or may follow it. */
@@ -79,7 +79,7 @@ final class SessionClosing {
   /** Independent of the phase: a client may close without waiting for its replies. */
   private boolean isSocketClosed;
 
-  /** Whether the client has said, in good order, that it will send no more. */
+  /** Whether the client sends no more, and may still want its commands to run. */
   private boolean saidAll;
 
   /** Whether its next bytes may be a late retransmission: see {@link #onCutOff}. */
@@ -117,19 +117,24 @@ final class SessionClosing {
   }
 
   /**
-   * The connection is gone, and nobody takes the replies to what still runs. If it broke, commands
-   * that have not begun never will: their client may have sent them again elsewhere, and later ones
-   * after them. But if the client had said that it would send no more, it may just have closed
-   * without waiting for the replies, and all of them are carried out.
+   * The connection is gone, and nobody takes the replies to what still runs. A client that exits
+   * with an unread reply resets its connection, so the commands that have arrived run as after a
+   * close in good order. They do not if this node has hung up, because the client then sends them
+   * elsewhere.
    */
   void onSocketClosed() {
     isSocketClosed = true;
+    boolean hasNodeClosed = phase() != Phase.OPEN && phase() != Phase.QUITTING;
+    if (!saidAll && !hasNodeClosed) {
+      onInputEnd();
+    }
     if (!saidAll) {
       enterGone();
       if (mayHaveTimedOut()) {
         caller.onAbandoned();
       }
     }
+    caller.onClosed();
     Invariants.check(phase() != Phase.OPEN, "a session without a socket awaits no input");
     dropIfGone();
   }
@@ -145,6 +150,7 @@ final class SessionClosing {
     }
     if (saidAll || !(mayBeLate || mayHaveTimedOut())) {
       saidAll = true;
+      caller.onClosed();
     } else {
       if (!parts.input().isParsed() || parts.replies().first() != null) {
         session.services().frontMetrics().connectionsAbandoned.inc();

@@ -311,7 +311,7 @@ public final class Console implements Services {
 
   @Override
   public ClusterChannels clusterChannels() {
-    return new ClusterChannels(switchboard(), ring().usage());
+    return new ClusterChannels(switchboard(), ring().usage(), flushTime.newLoop());
   }
 
   @Override
@@ -349,7 +349,12 @@ public final class Console implements Services {
     if (flushes == null) {
       flushes =
           new Flushes(
-              faults, ring.flushes()::readKeyspaces, flushTime.newLoop(), flushTime, frontMetrics);
+              faults,
+              ring.flushes()::readKeyspaces,
+              ring.flushes()::takeCutoff,
+              flushTime.newLoop(),
+              flushTime,
+              frontMetrics);
     }
     return flushes;
   }

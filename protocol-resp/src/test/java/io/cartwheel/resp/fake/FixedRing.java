@@ -216,6 +216,11 @@ public final class FixedRing implements RingView {
   public FlushesView flushes() {
     return new FlushesView() {
       @Override
+      public void takeCutoff(Consumer<Cutoff> done) {
+        done.accept(new Cutoff(Long.MAX_VALUE, () -> Long.MAX_VALUE, true));
+      }
+
+      @Override
       public void serveFlushes(Local local) {}
 
       @Override

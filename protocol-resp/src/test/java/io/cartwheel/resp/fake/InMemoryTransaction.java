@@ -1,5 +1,6 @@
 package io.cartwheel.resp.fake;
 
+import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.TransactionRequest;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -127,5 +129,28 @@ final class InMemoryTransaction<R> implements TransactionRun<R> {
   @Override
   public <T> @Nullable Result<T> tryExecuteShared(List<Key> keys, Update<T> update) {
     return tryExecute(keys, update);
+  }
+
+  @Override
+  public boolean mayContinuePipeline() {
+    return true;
+  }
+
+  @Override
+  public void requireNoEarlierChanges() {
+    // Each transaction runs alone.
+  }
+
+  /** Its changes are in the store at once, and so in every count. */
+  @Override
+  public boolean existedBefore(Key key) {
+    AtomicBoolean exists = new AtomicBoolean();
+    store.get(new Coordinator.GetRequest(key, 0), result -> exists.set(result.value().exists()));
+    return exists.get();
+  }
+
+  @Override
+  public void abort() {
+    failure = new Failure.Aborted();
   }
 }

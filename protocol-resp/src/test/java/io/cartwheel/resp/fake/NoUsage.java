@@ -35,12 +35,14 @@ final class NoUsage implements UsageView {
   }
 
   @Override
-  public void pollSubscriptions(byte[] question, Consumer<List<byte[]>> done) {
+  public void pollSubscriptions(
+      byte[] question, @Nullable List<byte[]> channels, Consumer<List<byte[]>> done) {
     own.accept(question, answer -> done.accept(List.of(answer)));
   }
 
   @Override
-  public void askSubscriptions(byte[] question, Consumer<@Nullable List<byte[]>> done) {
+  public void askSubscriptions(
+      byte[] question, @Nullable List<byte[]> channels, Consumer<@Nullable List<byte[]>> done) {
     done.accept(List.of());
   }
 

@@ -73,7 +73,9 @@ final class CrowdPhase implements BoundedSocket.Reader {
     assertTrue(usedBytes() <= MEMORY_BYTES * 3 / 2, () -> kind + " keep " + usedBytes() + " bytes");
     // The small buffers of those that still queue for a long value do not count against the limit.
     if (kind != Crowd.Kind.HALF_SENT_LONG_VALUES) {
-      site.await("memory within its limit beside " + kind, () -> usedBytes() <= MEMORY_BYTES);
+      site.await(
+          () -> "memory within its limit beside " + kind + ", but " + usedBytes(),
+          () -> usedBytes() <= MEMORY_BYTES);
     }
     if (WITH_STATE.contains(kind)) {
       assertEquals(Crowd.CLIENTS, crowd.connected(), kind + " that are still connected");

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.cartwheel.cluster.node.NodeProbe;
 import io.cartwheel.cluster.site.Site;
+import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -58,8 +59,13 @@ record LinkedSites(Simulation first, Simulation second) {
     Map<String, List<String>> contents = new TreeMap<>();
     for (Call read : all(site, reads)) {
       boolean isOrdered = read.words.get(0).endsWith("RANGE");
+      // Siblings come after a token, which may also cover writes that no replica has any more.
+      boolean hasToken = read.words.get(0).equals("GET") && read.reply instanceof Reply.Array;
       contents.put(
-          read.words.get(1), isOrdered ? read.texts() : read.texts().stream().sorted().toList());
+          read.words.get(1),
+          isOrdered
+              ? read.texts()
+              : read.texts().stream().skip(hasToken ? 1 : 0).sorted().toList());
     }
     return contents;
   }

@@ -263,6 +263,7 @@ final class SimulatedNode extends SimulatedMachine<SimulatedDisk> {
             this::onBroken),
         meter.metered(disk),
         io);
+    commands.onNodeBuilt().accept(node.notices());
     node.start();
     ServerFacts facts =
         new ServerFacts(

@@ -34,7 +34,7 @@ public final class Interests {
     idle = new NodeNames(next);
   }
 
-  boolean mayHaveSubscribers(NodeName node) {
+  public boolean mayHaveSubscribers(NodeName node) {
     return !idle.contains(node);
   }
 

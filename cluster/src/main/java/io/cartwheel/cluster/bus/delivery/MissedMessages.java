@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sums up, in bounded memory, what a stream has dropped for a node's subscribers. For one thread.
@@ -31,8 +32,26 @@ final class MissedMessages {
     latestNanos = nowNanos;
     if (!(notice instanceof ClusterEvent.Published message)) {
       hasEvents = true;
-    } else if (!isOverflowing() && channels.add(message.channel())) {
-      sizeBytes += (long) ClusterEvent.OVERHEAD_BYTES + message.channel().length;
+    } else {
+      addChannel(message.channel());
+    }
+  }
+
+  /** Adds these channels, or all if they are null. */
+  void addChannels(@Nullable List<byte[]> names, long nowNanos) {
+    additions++;
+    latestNanos = nowNanos;
+    if (names == null) {
+      sizeBytes = MAX_BYTES + 1;
+      channels.clear();
+    } else {
+      names.forEach(this::addChannel);
+    }
+  }
+
+  private void addChannel(byte[] name) {
+    if (!isOverflowing() && channels.add(name)) {
+      sizeBytes += (long) ClusterEvent.OVERHEAD_BYTES + name.length;
       if (isOverflowing()) {
         channels.clear();
       }

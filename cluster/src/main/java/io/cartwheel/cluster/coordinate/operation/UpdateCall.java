@@ -4,6 +4,7 @@ import com.codahale.metrics.Histogram;
 import io.cartwheel.cluster.message.ForwardMessages;
 import io.cartwheel.cluster.message.ForwardMessages.Forwarded.Outcome;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.request.Caller;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.Update;
@@ -33,6 +34,8 @@ public abstract class UpdateCall<R> extends CoordinatorCall {
     this.update = update;
     this.done = done;
   }
+
+  protected abstract Caller caller();
 
   /** The request's keys. */
   protected abstract List<? extends EntryId> entries();
@@ -93,6 +96,7 @@ public abstract class UpdateCall<R> extends CoordinatorCall {
         long timeoutMillis = shard.settings().requestTimeoutMillis(update.valueBytes());
         rank = new RequestRank(shard, entries(), timeoutMillis);
       }
+      shard.lockWaits().onPollEnded(caller()::onHeldUp);
       rank.keep();
     }
     super.onRefused(how);

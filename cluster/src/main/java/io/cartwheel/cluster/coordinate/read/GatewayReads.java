@@ -13,6 +13,7 @@ import io.cartwheel.cluster.coordinate.read.bulk.Outcome;
 import io.cartwheel.cluster.coordinate.read.bulk.Outcome.Found;
 import io.cartwheel.cluster.coordinate.read.bulk.SkippedKeys;
 import io.cartwheel.cluster.environment.ByteBudget;
+import io.cartwheel.cluster.request.Caller;
 import io.cartwheel.cluster.request.Coordinator.GetRequest;
 import io.cartwheel.cluster.request.Coordinator.QueryRequest;
 import io.cartwheel.cluster.request.Result;
@@ -60,7 +61,7 @@ public final class GatewayReads {
    * token may lower its quorum, which bulk reads cannot.
    */
   public void get(GetRequest request, Consumer<Result<Reading>> done) {
-    if (shard.ring().isOutside()
+    if (suits(request.caller())
         && request.ranges() == null
         && !(request.wantsToken() && request.r() != 0)
         && request.entry() instanceof Key key) {
@@ -68,16 +69,25 @@ public final class GatewayReads {
           key,
           request.r(),
           Need.HEAD,
-          new Command<>(this::show, done, () -> new GetOperation(shard, request, done).start()));
+          new Command<>(
+              request.caller(),
+              this::show,
+              done,
+              () -> new GetOperation(shard, request, done).start()));
     } else {
       new GetOperation(shard, request, done).start();
     }
   }
 
+  /** A member has a shorter path, but that does not tell whether a key has just been written. */
+  private boolean suits(Caller caller) {
+    return shard.ring().isOutside() || caller.overlapsReads();
+  }
+
   /** Runs a query in either way. */
   public <R> void query(
       Queries queries, QueryRequest<R> request, RequestId id, Consumer<Result<R>> done) {
-    if (shard.ring().isOutside()
+    if (suits(request.caller())
         && request.place() == QueryRequest.ANY_OWNER
         && request.keys().size() == 1
         && !request.update().traits().has(Trait.PROBE)) {
@@ -86,6 +96,7 @@ public final class GatewayReads {
           0,
           Need.ALL_ROWS,
           new Command<>(
+              request.caller(),
               (key, found) -> tryRun(request.update(), id, key, found),
               done,
               () -> new QueryOperation<>(shard, queries, request, id, done).start()));
@@ -98,6 +109,7 @@ public final class GatewayReads {
    * @param run returns null if the command needs an owner after all
    */
   private record Command<R>(
+      Caller caller,
       BiFunction<KeyReplicas, Found, @Nullable Result<R>> run,
       Consumer<Result<R>> done,
       Runnable usualPath) {}
@@ -130,6 +142,9 @@ public final class GatewayReads {
     } else {
       shard.metrics().bulkReads.inc();
       shard.onAnswered(shard.metrics().getMicros, nowNanos - begunNanos);
+      if (outcome instanceof Found found && found.wasCommittedBefore()) {
+        command.caller.onReadUnchanged();
+      }
       command.done.accept(result);
     }
   }

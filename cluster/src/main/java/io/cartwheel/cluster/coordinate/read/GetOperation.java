@@ -7,6 +7,7 @@ import io.cartwheel.cluster.coordinate.operation.RequestRank;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.message.MergeMessages;
+import io.cartwheel.cluster.request.Caller;
 import io.cartwheel.cluster.request.Coordinator.GetRequest;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
@@ -39,6 +40,7 @@ public final class GetOperation {
   private final RequestShard shard;
   private final EntryId entry;
   private final int r;
+  private final Caller caller;
   private final boolean wantsToken;
   private final Keyspace keyspace;
   private final Consumer<Result<Reading>> done;
@@ -60,6 +62,7 @@ public final class GetOperation {
     this.shard = shard;
     this.entry = request.entry();
     this.r = request.r();
+    this.caller = request.caller();
     this.wantsToken = request.wantsToken();
     this.ranges = request.ranges();
     this.keyspace = shard.ring().keyspaces().of(entry);
@@ -248,6 +251,7 @@ public final class GetOperation {
       }
       // A blocked lock does not end in its turn.
       if (!isBlocked) {
+        shard.lockWaits().onPollEnded(caller::onHeldUp);
         rank.keep();
       }
       gather();

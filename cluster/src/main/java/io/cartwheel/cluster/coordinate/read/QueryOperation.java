@@ -10,6 +10,7 @@ import io.cartwheel.cluster.coordinate.read.Queries.Route;
 import io.cartwheel.cluster.message.ForwardMessages;
 import io.cartwheel.cluster.message.ForwardMessages.Forwarded.Outcome;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.request.Caller;
 import io.cartwheel.cluster.request.Coordinator.QueryRequest;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
@@ -64,6 +65,11 @@ public final class QueryOperation<R> extends UpdateCall<R> {
     } else {
       super.start();
     }
+  }
+
+  @Override
+  protected Caller caller() {
+    return request.caller();
   }
 
   @Override

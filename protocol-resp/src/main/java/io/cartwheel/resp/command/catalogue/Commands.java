@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.catalogue;
 
+import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandTable;
 import io.cartwheel.resp.command.ServerFacts;
@@ -27,6 +28,7 @@ import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.command.update.Updates;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -38,8 +40,9 @@ public final class Commands {
    * The commands of one node.
    *
    * @param updates reads the updates that they make, which may have travelled from another node
+   * @param onNodeBuilt as {@link ScriptCommands#join}; the node needs the updates first
    */
-  public record Catalogue(CommandTable table, Updates updates) {}
+  public record Catalogue(CommandTable table, Updates updates, Consumer<ClusterBus> onNodeBuilt) {}
 
   /** The commands of a node that announces the default version of Redis. */
   public static Catalogue forNode(ScriptThreads threads) {
@@ -59,14 +62,16 @@ public final class Commands {
   public static Catalogue forNode(
       ScriptThreads threads, Supplier<String> redisVersion, List<CommandSpec> further) {
     List<Opcode> opcodes = opcodes();
+    List<ScriptCommands> made = new ArrayList<>(1);
     CommandTable table =
         new CommandTable(unfinished -> {
           ScriptCommands scripts = new ScriptCommands(unfinished, threads, redisVersion);
           opcodes.addAll(scripts.opcodes());
+          made.add(scripts);
           return Stream.concat(specs(unfinished, scripts).stream(), further.stream()).toList();
         });
     opcodes.addAll(CollectionCommand.opcodes(table.all()));
-    return new Catalogue(table, new Updates(opcodes));
+    return new Catalogue(table, new Updates(opcodes), made.getFirst()::join);
   }
 
   /** All commands, for a program that needs no updates. */
@@ -77,7 +82,7 @@ public final class Commands {
   private static List<CommandSpec> specs(CommandTable table, ScriptCommands scripts) {
     List<CommandSpec> all = new ArrayList<>();
     all.addAll(ConnectionCommands.specs(table));
-    all.addAll(TransactionCommands.specs(table, ImportBatch::orElse));
+    all.addAll(TransactionCommands.specs(table, ImportBatch::orElse, scripts::planAmongWrites));
     all.addAll(PubSubCommands.specs());
     all.addAll(scripts.specs());
     DataTypes.ALL.forEach(type -> all.addAll(type.commands()));

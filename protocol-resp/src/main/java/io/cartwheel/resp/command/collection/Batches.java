@@ -5,6 +5,7 @@ import io.cartwheel.cluster.request.Access;
 import io.cartwheel.cluster.request.Caller;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.request.WakeUp;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.PlanExecutor;
@@ -152,6 +153,16 @@ public final class Batches {
         }
       }
       return false;
+    }
+
+    @Override
+    public void onHeldUp(long nanos) {
+      parts.forEach(part -> part.caller().onHeldUp(nanos));
+    }
+
+    @Override
+    public void onWoken(WakeUp wakeUp) {
+      parts.forEach(part -> part.caller().onWoken(wakeUp));
     }
 
     /** All its connections are on one loop, which reads their sockets together. */

@@ -3,6 +3,7 @@ package io.cartwheel.resp.command.flush;
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.inspect.FlushesView;
+import io.cartwheel.cluster.inspect.FlushesView.Cutoff;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.cluster.site.ReadOnlyKeys;
@@ -53,6 +54,7 @@ public final class Flushes {
   private record Stop(long lastNumber, Runnable reply) {}
 
   private final FlushPorts ports;
+  private final Consumer<Consumer<Cutoff>> cutoffs;
   private final Map<Pass, FlushGroup> groups = new LinkedHashMap<>();
 
   /** The databases of the commands under way, by their numbers in order of arrival. */
@@ -64,15 +66,21 @@ public final class Flushes {
   private final Queue<Stop> stops = new ArrayDeque<>();
   private long admitted;
 
+  /** RING FLUSH STOP has ended the commands up to this number, also those without a cutoff yet. */
+  private long lastStopped;
+
   /**
    * @param keyspaces tells which keys a flush skips
+   * @param cutoffs as {@link FlushesView#takeCutoff}
    */
   public Flushes(
       Coordinator coordinator,
       KeyspaceReader keyspaces,
+      Consumer<Consumer<Cutoff>> cutoffs,
       EventLoop loop,
       Clock clock,
       FrontMetrics metrics) {
+    this.cutoffs = cutoffs;
     this.ports = new FlushPorts(coordinator, keyspaces, loop, clock, metrics, new PageQueue());
   }
 
@@ -100,25 +108,40 @@ public final class Flushes {
           done.accept(reply);
           answerStops();
         };
+    cutoffs.accept(cutoff ->
+        ports
+            .loop()
+            .execute(() -> {
+              if (number <= lastStopped) {
+                end.accept(Flush.STOPPED);
+              } else {
+                checkAndDelete(request, cutoff, end);
+              }
+            }));
+  }
+
+  private void checkAndDelete(Request request, Cutoff cutoff, Consumer<Reply> end) {
     if (request.readOnly().refusalWithin(request.database(), new byte[0]) == null) {
-      delete(request, end);
+      delete(request, cutoff, end);
       return;
     }
     run(
         request,
+        cutoff,
         request.readOnly(),
         checked -> {
           if (checked instanceof Reply.Error) {
             end.accept(checked);
           } else {
-            delete(request, end);
+            delete(request, cutoff, end);
           }
         });
   }
 
-  private void delete(Request request, Consumer<Reply> done) {
+  private void delete(Request request, Cutoff cutoff, Consumer<Reply> done) {
     run(
         request,
+        cutoff,
         ReadOnlyKeys.NONE,
         reply -> {
           endedMillis.put(request.database(), ports.coordinator().nowMillis());
@@ -126,11 +149,11 @@ public final class Flushes {
         });
   }
 
-  private void run(Request request, ReadOnlyKeys sought, Consumer<Reply> done) {
+  private void run(Request request, Cutoff cutoff, ReadOnlyKeys sought, Consumer<Reply> done) {
     Pass pass = new Pass(request.database(), request.ringPartitions(), sought);
     groups
         .computeIfAbsent(pass, _ -> new FlushGroup(ports, pass, () -> groups.remove(pass)))
-        .add(new Flush(pass, request.scope(), request.ledger(), done));
+        .add(new Flush(pass, cutoff, request.scope(), request.ledger(), done));
   }
 
   /** Lets all nodes list and stop these flushes. */
@@ -168,6 +191,7 @@ public final class Flushes {
 
   /** On the loop. The reply comes once the flushes that run now have ended. */
   void stop(Runnable reply) {
+    lastStopped = admitted;
     stops.add(new Stop(admitted, reply));
     List.copyOf(groups.values()).forEach(FlushGroup::stop);
     answerStops();

@@ -11,7 +11,7 @@ import io.cartwheel.resp.command.plan.AtomicParts;
 import io.cartwheel.resp.command.plan.Fanout;
 import io.cartwheel.resp.command.plan.KeyDeletion;
 import io.cartwheel.resp.command.plan.Plan;
-import io.cartwheel.resp.command.update.DeleteUpdate;
+import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
@@ -33,13 +33,16 @@ final class PageDeletion {
 
   private final Coordinator coordinator;
   private final List<Key> keys;
+  private final CommandUpdate deletion;
   private final boolean isSecondWalk;
   private final Result<?>[] results;
 
   /**
    * @param isSecondWalk whether each key gets a read-modify-write of its own
    */
-  PageDeletion(Coordinator coordinator, List<Key> keys, boolean isSecondWalk) {
+  PageDeletion(
+      Coordinator coordinator, List<Key> keys, CommandUpdate deletion, boolean isSecondWalk) {
+    this.deletion = deletion;
     this.coordinator = coordinator;
     this.keys = keys;
     this.isSecondWalk = isSecondWalk;
@@ -84,13 +87,10 @@ final class PageDeletion {
       deleteOne(group.get(0), end);
       return;
     }
-    AtomicParts deletion =
+    AtomicParts all =
         AtomicParts.of(
-            group.stream()
-                .map(index -> new Plan.Write(keys.get(index), DeleteUpdate.ALL))
-                .toList());
-    deletion.send(
-        coordinator, Caller.NONE, deletion.keys(), 0, result -> onGroupEnded(group, result, end));
+            group.stream().map(index -> new Plan.Write(keys.get(index), deletion)).toList());
+    all.send(coordinator, Caller.NONE, all.keys(), 0, result -> onGroupEnded(group, result, end));
   }
 
   private void onGroupEnded(List<Integer> group, Result<UpdateResult> result, Runnable end) {
@@ -114,8 +114,8 @@ final class PageDeletion {
     List<Key> key = List.of(keys.get(index));
     coordinator.write(
         isSecondWalk
-            ? WriteRequest.readModifyWrite(key, DeleteUpdate.ALL, 0)
-            : WriteRequest.plain(key, DeleteUpdate.ALL, 0),
+            ? WriteRequest.readModifyWrite(key, deletion, 0)
+            : WriteRequest.plain(key, deletion, 0),
         result -> {
           if (KeyDeletion.isNeeded(coordinator, key.get(0), result)) {
             KeyDeletion.run(coordinator, key.get(0), (last, any) -> onDeleted(index, last, end));

@@ -11,6 +11,7 @@ import io.cartwheel.resp.command.plan.Plan.Join;
 import io.cartwheel.resp.command.type.DataTypes;
 import io.cartwheel.resp.command.update.DeleteUpdate;
 import io.cartwheel.resp.command.update.ExpireUpdate;
+import io.cartwheel.resp.command.update.FlushUpdate;
 import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.command.update.PersistUpdate;
 import io.cartwheel.resp.protocol.Reply;
@@ -41,6 +42,7 @@ public final class KeyCommands {
   public static List<Opcode> opcodes() {
     return List.of(
         DeleteUpdate.OPCODE,
+        FlushUpdate.OPCODE,
         ExpireUpdate.OPCODE,
         PersistUpdate.OPCODE,
         CopyUpdate.OPCODE,

@@ -2,9 +2,7 @@ package io.cartwheel.resp.command.keys;
 
 import static io.cartwheel.resp.command.CommandSpec.command;
 
-import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.ScanRequest;
-import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
@@ -145,10 +143,9 @@ final class WalkCommands {
   }
 
   private static Plan randomKey(Call call) {
-    Coordinator coordinator = call.services().coordinator();
-    PartitionSet scope = call.services().scope();
-    return new Plan.Task(done ->
-        coordinator.randomKey(
-            call.database(), scope, key -> done.accept(Failures.orReply(key, Reply::bulk))));
+    ScanRequest all =
+        new KeyspaceScan.Part(call.database(), 0, 0, call.services().scope()).firstPage();
+    return new Plan.Task(
+        done -> call.randomKey(all, key -> done.accept(Failures.orReply(key, Reply::bulk))));
   }
 }

@@ -87,6 +87,11 @@ public final class PlanExecutor {
     return new PlanExecutor(coordinator, metrics, onMiss, ledger, gatheredBytes, caller, versions);
   }
 
+  /** The same on behalf of another caller. */
+  public PlanExecutor reportingTo(BiConsumer<Key, Reading> versions, Caller reader) {
+    return new PlanExecutor(coordinator, metrics, onMiss, ledger, gatheredBytes, reader, versions);
+  }
+
   /** Begins a plan and returns; the reply may come before that or later. */
   public void run(Plan plan, Recipient to) {
     switch (plan) {
@@ -269,7 +274,7 @@ public final class PlanExecutor {
         };
     if (observer != null && update.isQuery()) {
       // A step sees a collection as its transaction would write it, with a new dot.
-      VersionedQuery.send(coordinator, update.keys(), update, observer, noted);
+      VersionedQuery.send(coordinator, caller, update.keys(), update, observer, noted);
     } else {
       update.send(coordinator, caller, update.keys(), 0, noted);
     }
@@ -315,14 +320,14 @@ public final class PlanExecutor {
       return;
     }
     coordinator.get(
-        new GetRequest(read.key(), read.r(), read.view().ranges(), read.wantsToken()),
+        new GetRequest(read.key(), read.r(), read.view().ranges(), read.wantsToken(), caller),
         result -> to.accept(replyToRead(read, result)));
   }
 
   /** A read of a range omits only a large value, and only if this node does not have it cached. */
   private void readOrQuery(Plan.Read read, CommandUpdate query, Consumer<Reply> to) {
     coordinator.get(
-        new GetRequest(read.key(), read.r(), FIRST_BYTE),
+        new GetRequest(read.key(), read.r(), FIRST_BYTE, false, caller),
         result -> {
           if (result.failure() == null && isOmitted(result.value())) {
             onLookedUp(read.key(), true);
@@ -364,7 +369,7 @@ public final class PlanExecutor {
    */
   public void send(Plan.Write write, Consumer<Result<UpdateResult>> done) {
     if (observer != null && write.update().isQuery()) {
-      VersionedQuery.send(coordinator, write.keys(), write.update(), observer, done);
+      VersionedQuery.send(coordinator, caller, write.keys(), write.update(), observer, done);
     } else if (write.isRetry() && write.update().traits().access().isOverwrite()) {
       WriteRequest<UpdateResult> request =
           write.update().traits().access() == Access.OVERWRITE

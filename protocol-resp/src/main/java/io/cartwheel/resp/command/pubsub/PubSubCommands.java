@@ -1,6 +1,5 @@
 package io.cartwheel.resp.command.pubsub;
 
-import static io.cartwheel.resp.command.Handler.local;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.cartwheel.cluster.request.ChannelMessage;
@@ -47,7 +46,7 @@ public final class PubSubCommands {
               .arguments("[" + several + "]")
               .build(
                   "Stops listening for some messages, or for all.",
-                  local(call -> call.client().subscriptions().unsubscribe(kind, names(call)))));
+                  call -> unsubscribe(call, kind)));
       if (kind != Kind.PATTERN) {
         all.add(
             command(kind, "publish", 3)
@@ -135,16 +134,42 @@ public final class PubSubCommands {
    */
   private static Plan subscribe(Call call, Kind kind) {
     ClusterBus notices = call.services().switchboard().notices();
-    return new Plan.Task(done -> {
-      Subscriptions subscriptions = call.client().subscriptions();
-      List<String> names = names(call);
-      if (call.client().reserveState(subscriptions.growthBytes(kind, names))) {
-        Reply confirmations = subscriptions.subscribe(kind, names);
-        notices.announceSubscriber(() -> done.accept(confirmations));
-      } else {
-        done.accept(StateBudget.refusal("too many subscriptions"));
-      }
-    });
+    Subscriptions subscriptions = call.client().subscriptions();
+    List<String> names = names(call);
+    Supplier<Reply> subscribe =
+        () ->
+            call.client().reserveState(subscriptions.growthBytes(kind, names))
+                ? subscriptions.subscribe(kind, names)
+                : StateBudget.refusal("too many subscriptions");
+    return new Plan.Task(done ->
+        change(
+            call,
+            kind,
+            subscribe,
+            reply -> {
+              if (reply instanceof Reply.Error) {
+                done.accept(reply);
+              } else {
+                notices.announceSubscriber(() -> done.accept(reply));
+              }
+            }));
+  }
+
+  private static Plan unsubscribe(Call call, Kind kind) {
+    return new Plan.Task(done ->
+        change(
+            call, kind, () -> call.client().subscriptions().unsubscribe(kind, names(call)), done));
+  }
+
+  private static void change(Call call, Kind kind, Supplier<Reply> change, Consumer<Reply> done) {
+    call.services()
+        .clusterChannels()
+        .holds()
+        .change(
+            call.client().subscriptions().channelsOf(kind, names(call)),
+            call.client().blocking()::execute,
+            change,
+            done);
   }
 
   private static Plan publish(Call call, Kind kind) {

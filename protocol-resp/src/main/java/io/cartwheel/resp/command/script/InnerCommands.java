@@ -16,6 +16,7 @@ import io.cartwheel.resp.protocol.Reply;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** The commands of one run of a script: which are allowed, and what they answer. */
 final class InnerCommands {
@@ -64,6 +65,9 @@ final class InnerCommands {
   private long toldMicros;
 
   private boolean hasWritten;
+
+  /** The error of the latest command that is not possible in a script. */
+  private @Nullable String refusal;
 
   InnerCommands(
       Engine engine, ScriptCall script, ScriptKeys keys, Effects effects, ScriptRecorder recorder) {
@@ -162,9 +166,7 @@ final class InnerCommands {
       case "echo", "wait", "waitaof" -> ScriptExecutor.run(spec.plan(call), keys);
       case "select" -> select(call);
       case "time" -> time();
-      default ->
-          throw new Halt(
-              "ERR '" + spec.name() + "' is not possible in a script; nothing was written");
+      default -> refuse(spec);
     };
   }
 
@@ -175,6 +177,32 @@ final class InnerCommands {
         List.of(
             Reply.bulk(Args.of(toldMicros / MICROS_PER_SECOND)),
             Reply.bulk(Args.of(toldMicros % MICROS_PER_SECOND))));
+  }
+
+  /** A script may ask whether a command is there, but must not go on without one that writes. */
+  private Reply refuse(CommandSpec spec) {
+    refusal = "ERR '" + spec.name() + "' is not possible in a script";
+    if (spec.isWrite()) {
+      throw halt();
+    }
+    return new Reply.Error(refusal);
+  }
+
+  /**
+   * The script has ended with an error.
+   *
+   * @throws Halt if that is a refusal, after which Redis would have run the rest of the script
+   */
+  void onUncaught(Reply error) {
+    if (refusal != null
+        && error instanceof Reply.Error uncaught
+        && uncaught.text().contains(refusal)) {
+      throw halt();
+    }
+  }
+
+  private Halt halt() {
+    return new Halt(refusal + "; nothing was written");
   }
 
   private Reply select(Call call) {

@@ -10,40 +10,23 @@ import io.cartwheel.resp.command.session.Client;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A command that a script calls at its client's node, such as KEYS.
  *
- * @param command as the script has called it
  * @param script the client's own call
  */
-record NodeCall(Call command, Call script, UncommittedKeys uncommitted, ScriptScans scans)
+record NodeCall(
+    String name,
+    byte[][] argv,
+    int database,
+    List<Key> keys,
+    int protocolVersion,
+    Call script,
+    UncommittedKeys uncommitted,
+    ScriptScans scans)
     implements Call {
-  @Override
-  public String name() {
-    return command.name();
-  }
-
-  @Override
-  public byte[][] argv() {
-    return command.argv();
-  }
-
-  @Override
-  public int database() {
-    return command.database();
-  }
-
-  @Override
-  public List<Key> keys() {
-    return command.keys();
-  }
-
-  @Override
-  public int protocolVersion() {
-    return command.protocolVersion();
-  }
-
   @Override
   public Client client() {
     return script.client();
@@ -65,7 +48,40 @@ record NodeCall(Call command, Call script, UncommittedKeys uncommitted, ScriptSc
 
   @Override
   public void count(ScanRequest request, Consumer<Result<Long>> done) {
-    done.accept(scans.count(request));
+    Result<Long> count = scans.count(request);
+    done.accept(
+        count.failure() != null
+            ? count
+            : new Result<>(count.value() + uncommitted.growthOf(request.database()), null));
+  }
+
+  @Override
+  public void randomKey(ScanRequest request, Consumer<Result<byte @Nullable []>> done) {
+    Result<byte @Nullable []> stored = scans.randomKey(request);
+    byte[] name = stored.value();
+    boolean isOutdated =
+        stored.failure() == null
+            && (name == null
+                ? !uncommitted.isEmpty()
+                : uncommitted.isDeleted(new Key(request.database(), name)));
+    done.accept(isOutdated ? firstKey(request) : stored);
+  }
+
+  private Result<byte @Nullable []> firstKey(ScanRequest first) {
+    long from = 0;
+    do {
+      ScanRequest request = first.startingAt(from);
+      Result<ScanPage> stored = scans.scan(request);
+      if (stored.failure() != null) {
+        return new Result<>(null, stored.failure());
+      }
+      ScanPage page = uncommitted.layOver(request, stored.value());
+      if (!page.keys().isEmpty()) {
+        return new Result<>(page.keys().getFirst().bytes(), null);
+      }
+      from = page.next();
+    } while (from != 0);
+    return new Result<>(null, null);
   }
 
   @Override

@@ -50,6 +50,10 @@ final class ScriptScans {
     return threads.await(done -> call.count(request, done));
   }
 
+  Result<byte @Nullable []> randomKey(ScanRequest request) {
+    return threads.await(done -> call.randomKey(request, done));
+  }
+
   void onCollected(long bytes) {
     replyBytes += bytes;
     updateReservation();

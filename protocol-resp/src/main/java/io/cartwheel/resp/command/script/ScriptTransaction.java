@@ -62,6 +62,8 @@ final class ScriptTransaction implements Plan.ScriptRun {
   private @Nullable RunTouches touches;
   private int stoppedStep = -1;
   private boolean hasUsedUndeclaredKeys;
+  private @Nullable ScriptCounts counts;
+  private int runs;
 
   /** Of the scripts of the present run. */
   private long work;
@@ -100,7 +102,12 @@ final class ScriptTransaction implements Plan.ScriptRun {
             resources.threads::start,
             call.client().caller(),
             isLikelyReadOnly());
-    thread.acquire(() -> transact(request, done));
+    long askedNanos = resources.threads.monotonicNanos();
+    thread.acquire(() -> {
+      // Only other clients' scripts take the threads for so long.
+      call.client().caller().onHeldUp(resources.threads.monotonicNanos() - askedNanos);
+      transact(request, done);
+    });
     return this;
   }
 
@@ -164,7 +171,19 @@ final class ScriptTransaction implements Plan.ScriptRun {
     if (touches != null && mayHaveCommitted(result)) {
       touches.onCommitted();
     }
-    OrderedMessages.await(result, call, done);
+    OrderedMessages.await(
+        result,
+        call,
+        outcome -> {
+          releaseCounts();
+          done.accept(outcome);
+        });
+  }
+
+  private void releaseCounts() {
+    if (counts != null) {
+      counts.release();
+    }
   }
 
   private static boolean mayHaveCommitted(Result<UpdateResult> result) {
@@ -181,7 +200,11 @@ final class ScriptTransaction implements Plan.ScriptRun {
       noLoopTracker.onOwnWrite(run.id());
     }
     FamilyReadAhead families = new FamilyReadAhead(resources.families, scriptCalls(), run::expect);
-    TransactionKeys keys = new TransactionKeys(run, resources.threads, call, firstKeys, families);
+    releaseCounts();
+    counts = new ScriptCounts(run, resources.threads, call, ++runs);
+    boolean mayWrite = steps.stream().anyMatch(step -> !step.update().isQuery());
+    TransactionKeys keys =
+        new TransactionKeys(run, resources.threads, call, firstKeys, families, counts, mayWrite);
     UpdateResult result;
     try {
       result = stopped != null ? stopped : runSteps(run, keys);
@@ -209,15 +232,18 @@ final class ScriptTransaction implements Plan.ScriptRun {
     work = 0;
     for (Plan.Write step : steps) {
       if (innerSteps != null && !innerSteps.get(results.size())) {
-        if (work > MAX_BATCH_WORK) {
+        if (work > MAX_BATCH_WORK || !run.mayContinuePipeline()) {
           break;
         }
         keys.beginBatchedCommand();
       }
       UpdateResult result =
-          step.update() instanceof ScriptUpdate script
-              ? runScript(script, results.size(), run, keys, sizes.bytes())
-              : keys.execute(step.keys(), step.update().after(results));
+          switch (step.update()) {
+            case ScriptUpdate script -> runScript(script, results.size(), run, keys, sizes.bytes());
+            case WalkUpdate walk ->
+                new UpdateResult.Done(keys.walk(walk, newScans(run, sizes.bytes())));
+            default -> keys.execute(step.keys(), step.update().after(results));
+          };
       if (result instanceof UpdateResult.Aborted) {
         return result;
       }
@@ -238,6 +264,11 @@ final class ScriptTransaction implements Plan.ScriptRun {
     return new UpdateResult.Sequence(results, times);
   }
 
+  private ScriptScans newScans(TransactionRun<UpdateResult> run, long heldBytes) {
+    return new ScriptScans(
+        call, resources.threads, limitBytes - heldBytes, bytes -> reserve(run, heldBytes + bytes));
+  }
+
   private void reserve(TransactionRun<UpdateResult> run, long bytes) {
     if (bytes > limitBytes) {
       throw Halt.beyond("transaction.max-memory (" + limitBytes + " bytes)");
@@ -255,12 +286,7 @@ final class ScriptTransaction implements Plan.ScriptRun {
       TransactionKeys keys,
       long heldBytes) {
     LongScripts.Run killable = new LongScripts.Run(script.call(), call.nowMillis());
-    ScriptScans scans =
-        new ScriptScans(
-            call,
-            resources.threads,
-            limitBytes - heldBytes,
-            bytes -> reserve(run, heldBytes + bytes));
+    ScriptScans scans = newScans(run, heldBytes);
     ScriptSupervisor supervisor =
         new ScriptSupervisor(
             resources,

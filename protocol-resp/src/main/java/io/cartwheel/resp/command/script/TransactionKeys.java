@@ -19,12 +19,8 @@ import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.lua.Halt;
 import io.cartwheel.resp.protocol.Reply;
-import io.cartwheel.resp.push.Channels;
-import io.cartwheel.resp.push.ClusterChannels;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
@@ -35,21 +31,18 @@ import org.jspecify.annotations.Nullable;
  * suspends the thread until that has arrived. On that thread.
  */
 final class TransactionKeys implements ScriptKeys {
-  /** They ask the replicas, and cannot be told of uncommitted writes as a scan can. */
-  private static final Set<String> COUNTS_COMMITTED_KEYS = Set.of("dbsize", "randomkey", "info");
-
-  /** These commands wait for each page on the script's thread, and answer before they return. */
-  private static final Set<String> SCANS = Set.of("keys", "scan");
 
   private final TransactionRun<UpdateResult> run;
   private final ScriptThreads threads;
   private final Call call;
-  private final UncommittedKeys uncommitted = new UncommittedKeys();
+  private final UncommittedKeys uncommitted;
   private final KeyReadAhead readAhead;
   private final FamilyReadAhead families;
 
-  /** The run is one instant to its scripts, so the nodes are asked once for each channel. */
-  private final Map<ScriptChannel, Long> receivers = new HashMap<>();
+  private final ScriptCounts counts;
+
+  /** Whether a scan has yet to take the {@link TransactionRun#SCAN_LOCK}. */
+  private boolean needsScanLock;
 
   private Runnable onCommand = () -> {};
   private Set<Key> declared = Set.of();
@@ -74,10 +67,15 @@ final class TransactionKeys implements ScriptKeys {
       ScriptThreads threads,
       Call call,
       List<Key> locked,
-      FamilyReadAhead families) {
+      FamilyReadAhead families,
+      ScriptCounts counts,
+      boolean mayWrite) {
+    this.counts = counts;
+    this.needsScanLock = mayWrite;
     this.families = families;
     this.readAhead = new KeyReadAhead(locked);
     this.run = run;
+    this.uncommitted = new UncommittedKeys(run::existedBefore);
     this.threads = threads;
     this.call = call;
   }
@@ -210,17 +208,30 @@ final class TransactionKeys implements ScriptKeys {
 
   @Override
   public Reply runAtNode(CommandSpec spec, Call command) {
-    if (followsWrites && COUNTS_COMMITTED_KEYS.contains(spec.name())) {
+    if (WalkUpdate.NAMES.contains(spec.name())) {
+      return walk(
+          new WalkUpdate(spec, command.argv(), command.database(), command.protocolVersion()),
+          Objects.requireNonNull(scans));
+    } else if (followsWrites && spec.name().equals("info")) {
       // No client sees this error: the commands of a batch that fails run one by one.
-      throw new Halt("ERR '" + spec.name() + "' is not possible in a batch");
-    }
-    if (spec.name().equals("object|idletime")) {
+      throw new Halt("ERR 'info' is not possible in a batch");
+    } else if (spec.name().equals("object|idletime")) {
       touches = touches != null ? touches : new RunTouches(call);
       touches.onIdleTime(command.key());
+    } else if (spec.name().startsWith("pubsub|") && !spec.name().endsWith("|help")) {
+      counts.holdFor(command);
     }
-    uncommitted.refresh(this::read);
-    NodeCall atNode = new NodeCall(command, call, uncommitted, Objects.requireNonNull(scans));
-    Plan plan = spec.plan(atNode);
+    Plan plan =
+        spec.plan(
+            new NodeCall(
+                spec.name(),
+                command.argv(),
+                command.database(),
+                command.keys(),
+                command.protocolVersion(),
+                call,
+                uncommitted,
+                Objects.requireNonNull(scans)));
     if (plan instanceof Plan.Local local) {
       return local.reply();
     }
@@ -228,26 +239,49 @@ final class TransactionKeys implements ScriptKeys {
         plan instanceof Plan.Refined refined
             ? refined.refine().apply(ScriptExecutor.run(refined.read(), this))
             : (Plan.Task) plan;
-    if (!SCANS.contains(spec.name())) {
-      return threads.await(task.begin());
+    return threads.await(task.begin());
+  }
+
+  /** Such a command waits for each page on this thread, and answers before it returns. */
+  Reply walk(WalkUpdate command, ScriptScans pages) {
+    run.requireNoEarlierChanges();
+    if (needsScanLock) {
+      read(TransactionRun.SCAN_LOCK);
+    }
+    uncommitted.refresh(this::read);
+    // A count is corrected by what the written keys held before, so nobody else may change them.
+    if (needsScanLock || (command.isCount() && !uncommitted.isEmpty())) {
+      threads.suspend(run::validate);
+    }
+    needsScanLock = false;
+    if (run.isAborted()) {
+      throw new Halt(Failures.ABORTED.text());
+    }
+    CommandSpec spec = command.spec();
+    Plan plan =
+        spec.plan(
+            new NodeCall(
+                spec.name(),
+                command.argv(),
+                command.database(),
+                List.of(),
+                command.protocolVersion(),
+                call,
+                uncommitted,
+                pages));
+    if (plan instanceof Plan.Local local) {
+      return local.reply();
     }
     AtomicReference<Reply> reply = new AtomicReference<>();
-    task.begin().accept(reply::set);
-    atNode.scans().onAnswered();
+    ((Plan.Task) plan).begin().accept(reply::set);
+    pages.onAnswered();
     return Objects.requireNonNull(reply.get());
   }
 
   @Override
   public long countReceivers(ScriptChannel channel) {
-    Long count = receivers.get(channel);
-    if (count == null) {
-      onCommand.run();
-      Channels.Kind kind = channel.isSharded() ? Channels.Kind.SHARD : Channels.Kind.CHANNEL;
-      ClusterChannels cluster = call.services().clusterChannels();
-      count = threads.<Long>await(done -> cluster.countReceivers(kind, channel.name(), done));
-      receivers.put(channel, count);
-    }
-    return count;
+    onCommand.run();
+    return counts.countReceivers(channel);
   }
 
   private Reading read(Key key) {

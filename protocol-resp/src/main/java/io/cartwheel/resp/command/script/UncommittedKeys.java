@@ -14,6 +14,7 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * The keys that a transaction has written. A scan asks the replicas, which know nothing of them
@@ -27,6 +28,12 @@ final class UncommittedKeys {
 
   /** What they hold, by position as in a scan. Several keys may share a position. */
   private final NavigableMap<Long, Map<Key, Byte>> types = new TreeMap<>(Long::compareUnsigned);
+
+  private final Predicate<Key> existedBefore;
+
+  UncommittedKeys(Predicate<Key> existedBefore) {
+    this.existedBefore = existedBefore;
+  }
 
   void onWritten(List<Key> keys) {
     written.addAll(keys);
@@ -70,5 +77,21 @@ final class UncommittedKeys {
       });
     }
     return new ScanPage(keys, page.next());
+  }
+
+  /** By how many keys the commit would make a database grow. */
+  long growthOf(int database) {
+    return written.stream()
+        .filter(key -> key.database() == database)
+        .mapToLong(key -> (isLive(key) ? 1 : 0) - (existedBefore.test(key) ? 1 : 0))
+        .sum();
+  }
+
+  boolean isDeleted(Key key) {
+    return written.contains(key) && !isLive(key);
+  }
+
+  private boolean isLive(Key key) {
+    return types.getOrDefault(key.position(), Map.of()).getOrDefault(key, Draft.NONE) != Draft.NONE;
   }
 }

@@ -16,6 +16,7 @@ import io.cartwheel.resp.command.ServerMode;
 import io.cartwheel.resp.command.Services;
 import io.cartwheel.resp.command.backup.LatestBackup;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -133,7 +134,11 @@ public final class InfoSections {
     fields.put("java_version", System.getProperty("java.version"));
     fields.put("process_id", ProcessHandle.current().pid());
     fields.put("process_supervised", "no");
-    fields.put("run_id", facts.runId());
+    // Applications take a new run_id for a restart that may have lost writes, and nodes lose none.
+    String ofCluster =
+        HexFormat.of().toHexDigits(services.ring().clusterId()).repeat(3).substring(0, 40);
+    fields.put("run_id", services.clusterFace() ? facts.runId() : ofCluster);
+    fields.put("node_run_id", facts.runId());
     fields.put("tcp_port", facts.respPort());
     fields.put("server_time_usec", nowMillis * 1000);
     fields.put("uptime_in_seconds", upSeconds);

@@ -19,6 +19,7 @@ import io.cartwheel.resp.command.flush.Flushes;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
+import io.cartwheel.resp.command.walk.KeyspaceScan;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.List;
@@ -99,23 +100,18 @@ public final class ServerCommands {
   }
 
   private static Plan dbsize(Call call) {
-    Coordinator coordinator = call.services().coordinator();
-    PartitionSet scope = call.services().scope();
-    return new Plan.Task(done -> count(coordinator, call.database(), scope, COUNT_ATTEMPTS, done));
+    Coordinator.ScanRequest all =
+        new KeyspaceScan.Part(call.database(), 0, 0, call.services().scope()).firstPage();
+    return new Plan.Task(done -> count(call, all, COUNT_ATTEMPTS, done));
   }
 
   private static void count(
-      Coordinator coordinator,
-      int database,
-      PartitionSet scope,
-      int attempts,
-      Consumer<Reply> done) {
-    coordinator.count(
-        database,
-        scope,
+      Call call, Coordinator.ScanRequest all, int attempts, Consumer<Reply> done) {
+    call.count(
+        all,
         count -> {
           if (attempts > 1 && Failure.NotReady.COUNTING.equals(count.failure())) {
-            count(coordinator, database, scope, attempts - 1, done);
+            count(call, all, attempts - 1, done);
           } else {
             done.accept(Failures.orReply(count, Reply::integer));
           }

@@ -14,6 +14,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -21,12 +23,15 @@ import org.jspecify.annotations.Nullable;
  * One EXEC. All that its commands do to keys is one transaction. What a command only asks of this
  * node or this connection is done after the commit.
  *
- * <p>Commands on all keys cannot lock them. A read such as KEYS runs before the transaction if no
- * write precedes it, and otherwise after the commit. A flush ends the transaction, and the commands
+ * <p>Commands on all keys cannot lock them. Beside writes, a read such as KEYS runs within the
+ * transaction, and excludes others of its kind. A flush ends the transaction, and the commands
  * after it form another.
  */
 final class Execution {
+  private static final Set<String> SCRIPTS = Set.of("eval", "evalsha", "fcall");
+
   private final Call exec;
+  private final BiFunction<Call, Transaction.Command, Plan> amongWrites;
   private final WatchedKeys watched;
   private final long sizeBytes;
   private final Queue<Transaction.Command> remaining;
@@ -36,7 +41,12 @@ final class Execution {
   /** Whether each command's ending waits for the one before it. */
   private boolean isSequential;
 
-  private Execution(Call exec, Transaction.Block block, Consumer<Reply> done) {
+  private Execution(
+      Call exec,
+      Transaction.Block block,
+      BiFunction<Call, Transaction.Command, Plan> amongWrites,
+      Consumer<Reply> done) {
+    this.amongWrites = amongWrites;
     this.exec = exec;
     this.watched = block.watched();
     this.sizeBytes = block.sizeBytes() + block.watched().sizeBytes();
@@ -44,7 +54,11 @@ final class Execution {
     this.done = done;
   }
 
-  static Plan plan(Call exec, Transaction.Block block) {
+  /**
+   * @param amongWrites plans a command on all keys for a transaction that may write
+   */
+  static Plan plan(
+      Call exec, Transaction.Block block, BiFunction<Call, Transaction.Command, Plan> amongWrites) {
     WatchedKeys watched = block.watched();
     if (!watched.mayBeUnchanged()) {
       return new Plan.Local(() -> {
@@ -53,7 +67,7 @@ final class Execution {
       });
     }
     return new Plan.Task(done -> {
-      Execution execution = new Execution(exec, block, done);
+      Execution execution = new Execution(exec, block, amongWrites, done);
       TransactionBuilder transaction = execution.begin();
       for (Key key : watched.keys()) {
         transaction.require(key, new WatchCondition(watched.versionOf(key)));
@@ -71,6 +85,10 @@ final class Execution {
     List<Plan.Task> earlyReads = new ArrayList<>(0);
     List<Reply> earlyReplies = new ArrayList<>(0);
     List<Plan.Task> endings = new ArrayList<>(remaining.size());
+    boolean mayWrite =
+        remaining.stream()
+            .takeWhile(one -> !isFlush(one))
+            .anyMatch(one -> one.isWrite() || SCRIPTS.contains(one.name()));
     while (!remaining.isEmpty() && !isFlush(remaining.peek())) {
       Transaction.Command command = remaining.remove();
       // A PUBSUB that asks all nodes would otherwise see the subscriptions that follow it.
@@ -81,9 +99,16 @@ final class Execution {
         // It runs after the commit, and may change who gets the later messages.
         transaction.deferMessages();
       }
+      int stepsBefore = transaction.stepCount();
       Plan.Task ending =
-          command.isAdministrative() ? plannedInTurn(command) : add(command, transaction);
-      if (command.coversAllKeys() && !transaction.mayWrite()) {
+          command.isAdministrative()
+              ? plannedInTurn(command)
+              : mayWrite && command.coversAllKeys()
+                  ? add(command, amongWrites.apply(exec, command), transaction)
+                  : add(command, transaction);
+      if (command.coversAllKeys()
+          && !transaction.mayWrite()
+          && transaction.stepCount() == stepsBefore) {
         int index = earlyReads.size();
         earlyReads.add(ending);
         endings.add(new Plan.Task(to -> to.accept(earlyReplies.get(index))));
@@ -110,7 +135,13 @@ final class Execution {
   }
 
   private Plan.Task add(Transaction.Command command, TransactionBuilder transaction) {
-    Plan plan = command.name().equals("unwatch") ? Plan.answering(Reply.OK) : command.plan();
+    return add(
+        command,
+        command.name().equals("unwatch") ? Plan.answering(Reply.OK) : command.plan(),
+        transaction);
+  }
+
+  private Plan.Task add(Transaction.Command command, Plan plan, TransactionBuilder transaction) {
     int from = transaction.stepCount();
     Plan.Task ending = transaction.addCommand(plan, command.keys());
     int to = transaction.stepCount();

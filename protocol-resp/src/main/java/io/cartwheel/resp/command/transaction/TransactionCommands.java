@@ -18,6 +18,7 @@ import io.cartwheel.resp.command.update.VersionedQuery;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.StateBudget;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 
 /**
@@ -33,7 +34,10 @@ public final class TransactionCommands {
    * @param table has the commands that TXN may call
    * @param aroundExec wraps the handler of EXEC, to take over some transactions
    */
-  public static List<CommandSpec> specs(CommandTable table, UnaryOperator<Handler> aroundExec) {
+  public static List<CommandSpec> specs(
+      CommandTable table,
+      UnaryOperator<Handler> aroundExec,
+      BiFunction<Call, Transaction.Command, Plan> amongWrites) {
     return List.of(
         transaction("multi", 1, "1.2.0")
             .flags("noscript", "loading", "stale", "fast", "allow_busy")
@@ -44,7 +48,7 @@ public final class TransactionCommands {
             .order(Order.BLOCK)
             .build(
                 "Carries out the commands since MULTI atomically.",
-                aroundExec.apply(TransactionCommands::exec)),
+                aroundExec.apply(call -> exec(call, amongWrites))),
         transaction("discard", 1, "2.0.0")
             .flags("noscript", "loading", "stale", "fast", "allow_busy")
             .order(Order.READING)
@@ -139,11 +143,13 @@ public final class TransactionCommands {
     return new Plan.Each(reads, Join.OK, "watched");
   }
 
-  private static Plan exec(Call call) {
+  private static Plan exec(Call call, BiFunction<Call, Transaction.Command, Plan> amongWrites) {
     Transaction.Block block = call.block();
     if (!block.isOpen()) {
       return new Plan.Local(() -> Reply.err("EXEC without MULTI"));
     }
-    return block.isRefused() ? new Plan.Local(() -> ABORTED) : Execution.plan(call, block);
+    return block.isRefused()
+        ? new Plan.Local(() -> ABORTED)
+        : Execution.plan(call, block, amongWrites);
   }
 }

@@ -15,6 +15,7 @@ import io.cartwheel.resp.command.update.StepTimes;
 import io.cartwheel.resp.command.update.UpdateResult;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntPredicate;
 
 /**
  * Executes {@link AtomicStep}s in one run of a transaction across slots. A step that lacks a lock
@@ -30,9 +31,15 @@ final class TransactionDriver {
    * @param whole all steps as one update, which learns the transaction's id
    * @param keys to which the steps' indices refer
    * @param maxResultBytes of all results together: short commands can have long ones
+   * @param beginsCommand whether a pipeline may end before the step with this index
    */
   record Body(
-      CommandUpdate whole, List<Key> keys, List<AtomicStep> steps, long maxResultBytes, Clock clock)
+      CommandUpdate whole,
+      List<Key> keys,
+      List<AtomicStep> steps,
+      long maxResultBytes,
+      IntPredicate beginsCommand,
+      Clock clock)
       implements FixedBody<UpdateResult> {
     @Override
     public void accept(TransactionRun<UpdateResult> run) {
@@ -55,6 +62,7 @@ final class TransactionDriver {
   private final List<Key> keys;
   private final List<AtomicStep> steps;
   private final long maxResultBytes;
+  private final IntPredicate beginsCommand;
   private final StepTimes times;
   private final List<UpdateResult> results = new ArrayList<>();
 
@@ -65,12 +73,16 @@ final class TransactionDriver {
     this.keys = body.keys;
     this.steps = body.steps;
     this.maxResultBytes = body.maxResultBytes;
+    this.beginsCommand = body.beginsCommand;
     this.times = new StepTimes(body.clock::monotonicNanos, steps.size());
   }
 
   /** Executes the remaining steps, and commits or rolls back. */
   private void proceed() {
     while (results.size() < steps.size()) {
+      if (beginsCommand.test(results.size()) && !run.mayContinuePipeline()) {
+        break;
+      }
       AtomicStep step = steps.get(results.size());
       CommandUpdate update = step.update().after(results);
       Result<UpdateResult> executed = run.tryExecute(step.keysAmong(keys), update);

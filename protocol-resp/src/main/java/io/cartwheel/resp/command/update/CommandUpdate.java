@@ -62,7 +62,7 @@ public interface CommandUpdate extends Update<UpdateResult> {
       int w,
       Consumer<Result<UpdateResult>> done) {
     switch (traits().access()) {
-      case QUERY -> cluster.query(new QueryRequest<>(keys, this, place()), done);
+      case QUERY -> cluster.query(new QueryRequest<>(keys, this, place(), caller), done);
       case OVERWRITE -> cluster.write(WriteRequest.plain(keys, this, w).from(caller), done);
       case ELEMENT_OVERWRITE ->
           cluster.write(WriteRequest.elementOverwrite(keys, this, w).from(caller), done);

@@ -22,6 +22,7 @@ public record VersionedQuery(CommandUpdate update) implements UpdateWrapper {
   /** Runs a query, and tells the observer of the versions before {@code done} gets the result. */
   public static void send(
       Coordinator cluster,
+      Caller caller,
       List<Key> keys,
       CommandUpdate query,
       BiConsumer<Key, Reading> observer,
@@ -29,7 +30,7 @@ public record VersionedQuery(CommandUpdate update) implements UpdateWrapper {
     new VersionedQuery(query)
         .send(
             cluster,
-            Caller.NONE,
+            caller,
             keys,
             0,
             result -> {

@@ -1,7 +1,6 @@
 package io.cartwheel.resp.server.dispatch;
 
 import io.cartwheel.cluster.environment.EventLoop;
-import io.cartwheel.cluster.request.Caller;
 import io.cartwheel.resp.command.session.Client.ReplyMode;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.Broadcast;
@@ -21,7 +20,7 @@ public interface Connection {
   boolean isClosed();
 
   /** Whether its client has given its commands up. From any thread. */
-  Caller caller();
+  SessionCaller caller();
 
   /** A command has been answered. */
   void onAnswered();

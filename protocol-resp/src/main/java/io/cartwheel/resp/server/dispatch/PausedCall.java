@@ -3,6 +3,7 @@ package io.cartwheel.resp.server.dispatch;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandSpec.Order;
 import io.cartwheel.resp.command.script.ScriptCommands;
+import io.cartwheel.resp.push.Subscriptions;
 import io.cartwheel.resp.server.control.Pause;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,8 @@ public final class PausedCall {
    */
   private static final Set<String> RESETTING = Set.of("hello", "reset", "select");
 
+  private static final Set<String> UNSUBSCRIBING = Set.of("quit", "reset");
+
   /** They change no key here, but Redis holds them with the writes. */
   private static final Set<String> MAY_REPLICATE = Set.of("publish", "spublish", "pfcount");
 
@@ -27,6 +30,10 @@ public final class PausedCall {
   private final ClientState client;
   private @Nullable PendingCall call;
   private boolean awaitsScript;
+  private boolean awaitsHolds;
+
+  /** When it last looked whether the pause is over. */
+  private long lookedNanos;
 
   PausedCall(Pause pause, ClientState client, CommandOrder order) {
     this.order = order;
@@ -44,8 +51,10 @@ public final class PausedCall {
     Order kind = next.spec().order();
     awaitsScript =
         (kind == Order.SCRIPT || kind == Order.LOCAL) && ScriptCommands.namesUncertainScript(next);
+    endSubscriptions(next);
     if (!isEarly
         && !awaitsScript
+        && !awaitsHolds
         && !isHeld(next)
         && !wouldOvertake(next)
         && !VersionGate.holds(next)
@@ -53,11 +62,31 @@ public final class PausedCall {
       return false;
     }
     call = next;
+    lookedNanos = next.services().clock().monotonicNanos();
     client.blocked(isHeld(next));
     if (awaitsScript) {
       next.services().scripts().refresh(() -> client.resume(() -> awaitsScript = false));
     }
     return true;
+  }
+
+  /** QUIT and RESET take effect when they are read, but scripts may have counted the subscriber. */
+  private void endSubscriptions(PendingCall next) {
+    if (client.isSubscribed() && order.size() == 0 && UNSUBSCRIBING.contains(next.name())) {
+      awaitsHolds = true;
+      Subscriptions own = client.subscriptions();
+      next.services()
+          .clusterChannels()
+          .holds()
+          .change(
+              own.channels(),
+              client::resume,
+              () -> {
+                own.end();
+                return true;
+              },
+              _ -> awaitsHolds = false);
+    }
   }
 
   /** Only a monitor can tell that a MULTI has overtaken earlier commands. */
@@ -96,9 +125,15 @@ public final class PausedCall {
   /** The command, if it need not wait any longer, else null. */
   @Nullable PendingCall release() {
     PendingCall next = call;
+    if (next != null && isHeld(next)) {
+      long now = next.services().clock().monotonicNanos();
+      client.caller().onHeldUp(now - lookedNanos);
+      lookedNanos = now;
+      return null;
+    }
     if (next == null
         || awaitsScript
-        || isHeld(next)
+        || awaitsHolds
         || wouldOvertake(next)
         || VersionGate.holds(next)
         || TimeGate.holds(next)) {

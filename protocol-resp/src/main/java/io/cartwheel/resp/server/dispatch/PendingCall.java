@@ -48,6 +48,11 @@ public final class PendingCall extends ParsedCommand implements Recipient, Clien
     AWAITING_MEMORY,
     /** The reply is made item by item, once the call is the oldest. */
     BY_ITEMS,
+    /**
+     * The reply is known, but is held for a {@link ReadOrder} or for the clients that it has woken.
+     */
+    HELD,
+
     /** The reply is known, and waits for the earlier replies. */
     ANSWERED,
     /** The call has thrown, and is answered with an error. A late reply is dropped. */
@@ -57,6 +62,11 @@ public final class PendingCall extends ParsedCommand implements Recipient, Clien
       return this == RUNNING || this == DETACHED;
     }
 
+    /** Whether the call waits for nothing but the cluster. */
+    boolean isUnderWay() {
+      return isRunning() || this == HELD;
+    }
+
     private boolean mayFollow(State before) {
       return switch (this) {
         case UNTRACKED -> before == WAITING;
@@ -64,10 +74,11 @@ public final class PendingCall extends ParsedCommand implements Recipient, Clien
         case RUNNING ->
             before == WAITING || before == UNTRACKED || before == TRACKING || before == POSTPONED;
         case WAITING, DETACHED -> before == RUNNING;
-        case POSTPONED -> before.isRunning() || before == AWAITING_MEMORY;
+        case POSTPONED -> before.isUnderWay() || before == AWAITING_MEMORY;
+        case HELD -> before.isRunning();
         case AWAITING_MEMORY -> before == POSTPONED;
         case BY_ITEMS, FAILED -> before.isRunning();
-        case ANSWERED -> before.isRunning() || before == WAITING || before == BY_ITEMS;
+        case ANSWERED -> before.isUnderWay() || before == WAITING || before == BY_ITEMS;
       };
     }
   }
@@ -103,6 +114,9 @@ public final class PendingCall extends ParsedCommand implements Recipient, Clien
 
   /** The connection's watched keys if the call reads one of them; else null. */
   @Nullable WatchedKeys watched;
+
+  /** Null unless the call is an ordered read. */
+  @Nullable OrderedRead read;
 
   /** Null while the call may join a batch. */
   @Nullable SoloRun solo;
@@ -167,7 +181,7 @@ public final class PendingCall extends ParsedCommand implements Recipient, Clien
 
   /** Whether the call has yet to begin, to begin again, or to begin further items. */
   boolean isToBegin() {
-    return !state.isRunning() && state != State.ANSWERED && state != State.FAILED;
+    return !state.isUnderWay() && state != State.ANSWERED && state != State.FAILED;
   }
 
   /** Whether the call has had no effect, also in a batch that has failed, and has no reply yet. */

@@ -3,6 +3,7 @@ package io.cartwheel.resp.server.dispatch;
 import io.cartwheel.cluster.threshold.Threshold;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec.Order;
+import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.PlanExecutor;
 import io.cartwheel.resp.protocol.Reply;
@@ -13,6 +14,7 @@ import io.cartwheel.resp.server.flow.SessionScheduler;
 import io.cartwheel.resp.server.flow.SessionThreshold;
 import io.cartwheel.resp.server.io.ReplyItems;
 import io.cartwheel.resp.server.io.SessionOutput;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -22,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * Takes a session's calls from their beginning to their replies, and accounts for what they hold
  * meanwhile: a share of the concurrency limit, and memory for long replies. On the session's loop.
  */
-final class RunningCalls implements PendingCall.Host {
+final class RunningCalls implements PendingCall.Host, ReadOrder.Host {
   private static final Logger LOG = LoggerFactory.getLogger(RunningCalls.class);
   private static final long NANOS_PER_MICRO = 1000;
 
@@ -32,6 +34,7 @@ final class RunningCalls implements PendingCall.Host {
   final SessionShedding shedding;
   final ValueEstimate estimate = new ValueEstimate();
   final ReplyBudget budget;
+  final ReadOrder reads;
 
   private final Connection connection;
   private final SessionScheduler scheduler;
@@ -39,6 +42,7 @@ final class RunningCalls implements PendingCall.Host {
   private final SessionReplies replies;
   private final Threshold longReplyBytes;
   private final CollectedReplies collected;
+  private final WakeUpHold wakeUps;
 
   /** How many of the calls may have long replies. */
   private int longReplies;
@@ -71,6 +75,8 @@ final class RunningCalls implements PendingCall.Host {
     this.budget = new ReplyBudget(budget, replies);
     this.longReplyBytes = scheduler.thresholds.get(SessionThreshold.LONG_REPLY_BYTES);
     this.collected = new CollectedReplies(connection, budget, replies);
+    this.reads = new ReadOrder(client, this);
+    this.wakeUps = new WakeUpHold(connection, this::confirm);
   }
 
   int longReplies() {
@@ -203,7 +209,7 @@ final class RunningCalls implements PendingCall.Host {
     if (isTooLate(call) || (pages != null && call.silent)) {
       release(items);
       onReply(call, pages == null ? Reply.EMPTY_ARRAY : pages.empty());
-    } else if (pages != null && call.isRead() && call != replies.first()) {
+    } else if (pages != null && call.isRead() && (call != replies.first() || isTooEarly(call))) {
       // A coordinator does not keep pages for long, so the read runs again when it is the oldest.
       release(items);
       postpone(call, longReplyBytes.value());
@@ -214,6 +220,10 @@ final class RunningCalls implements PendingCall.Host {
       call.answerBy(items);
     }
     connection.await();
+  }
+
+  private boolean isTooEarly(PendingCall call) {
+    return call.read != null && !reads.isInOrder(call.read);
   }
 
   void onAllItemsSent(PendingCall call) {
@@ -280,9 +290,57 @@ final class RunningCalls implements PendingCall.Host {
       }
       onValue(call, bytes);
     }
-    call.moveTo(end);
     call.silent |= call.mayBlock() && (isDropped || shedding.suppresses(call, reply));
     replies.answer(call, reply, bytes);
+    if (call == replies.first()) {
+      connection.caller().onProgress();
+    }
+    boolean mayBeHeld = end == State.ANSWERED && call.state().isRunning() && !call.isItem();
+    OrderedRead read = call.read;
+    if (read != null
+        && mayBeHeld
+        && !call.isInBatch
+        && (call.solo == null || !call.solo.isRefusal())) {
+      call.moveTo(State.HELD);
+      reads.onAnswered(read);
+      return;
+    }
+    if (mayBeHeld && wakeUps.holds(call)) {
+      call.moveTo(State.HELD);
+    } else {
+      finish(call, end, nowNanos);
+    }
+    if (read != null) {
+      reads.onEnded(read);
+    }
+  }
+
+  @Override
+  public void confirm(PendingCall call) {
+    finish(call, State.ANSWERED, scheduler.time.nanos());
+  }
+
+  @Override
+  public void repeat(PendingCall call) {
+    replies.retract(call);
+    if (isDropped) {
+      // It cannot run again, and later replies must not take its place.
+      replies.answer(call, Failures.ABANDONED, 0);
+      confirm(call);
+      reads.onEnded(Objects.requireNonNull(call.read));
+    } else {
+      call.moveTo(State.POSTPONED);
+    }
+  }
+
+  @Override
+  public void onReadsMoved() {
+    connection.onAnswered();
+  }
+
+  private void finish(PendingCall call, State end, long nowNanos) {
+    call.moveTo(end);
+    Reply reply = Objects.requireNonNull(call.reply);
     if (!call.isItem()) {
       if (call.spec().order() != Order.READING && !isDropped) {
         order.finish(call);
@@ -315,5 +373,6 @@ final class RunningCalls implements PendingCall.Host {
       }
     });
     collected.drop();
+    reads.dropUnbegun();
   }
 }

@@ -1,5 +1,7 @@
 package io.cartwheel.resp.server.dispatch;
 
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.resp.command.CommandSpec.Order;
 import io.cartwheel.resp.command.collection.KeyPipelines;
 import io.cartwheel.resp.command.plan.Plan;
@@ -12,8 +14,10 @@ import io.cartwheel.resp.server.flow.SessionScheduler;
 import io.cartwheel.resp.server.flow.SessionThreshold;
 import io.cartwheel.resp.server.flow.Wakeup;
 import java.util.List;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -237,7 +241,7 @@ public final class SessionCommands {
   public boolean isOldestUnderWay() {
     PendingCall first = replies.first();
     return first != null
-        && (first.state().isRunning()
+        && (first.state().isUnderWay()
             || running.budget.isQueued(first)
             || (first.state() == State.TRACKING && !tracked.contains(first)));
   }
@@ -278,10 +282,13 @@ public final class SessionCommands {
       running.observer.showToMonitors(call);
     }
     running.onBegun(call);
+    boolean notesVersions = call.read != null && running.reads.begin(call.read);
     executing = call;
     try {
       if (call.isRead() && connection.isClosed()) {
         call.accept(Reply.NULL); // Nobody waits for it.
+      } else if (notesVersions) {
+        runNotingVersions(call, Objects.requireNonNull(call.read));
       } else if (call.isPipelined()) {
         pipelines.run(call.key(), call.planAlone(), call);
       } else if (call.watched != null) {
@@ -297,6 +304,14 @@ public final class SessionCommands {
     if (call.spec().order() == Order.READING) {
       call.protocolVersion = client.protocolVersion();
     }
+  }
+
+  private void runNotingVersions(PendingCall call, OrderedRead read) {
+    BiConsumer<Key, Reading> observer = read::onRead;
+    running
+        .executor
+        .reportingTo(call.watched == null ? observer : observer.andThen(call.watched::onRead), read)
+        .run(call.planAlone(), call);
   }
 
   /** Ends the wait of a blocked command whose user may no longer run it. */

@@ -130,6 +130,9 @@ public final class SessionIntake {
       commands.execute(call);
     } else {
       call.precedence = precedenceOf(call);
+      if (call.precedence == Precedence.ORDERED_READ) {
+        commands.running.reads.onArrived(call);
+      }
       order.arrive(call);
       commands.onArrived();
     }

@@ -93,11 +93,20 @@ public final class SessionReplies {
     replyBytes += bytes;
   }
 
+  /** Drops a reply that is held. */
+  void retract(PendingCall call) {
+    replyBytes -= call.replyBytes;
+    call.reply = null;
+    call.replyBytes = 0;
+  }
+
   /** Hands over all replies that wait for no earlier one; returns whether there were any. */
   public boolean send() {
     long sentBefore = sent;
     PendingCall first = first();
-    for (; first != null && first.reply != null; first = first()) {
+    for (;
+        first != null && first.reply != null && first.state() != PendingCall.State.HELD;
+        first = first()) {
       (first.isItem() ? items : pending).poll();
       unsentBurst = output.waitingBytes() == 0 ? first.burst : unsentBurst;
       wordBytes -= first.bytes;
@@ -115,7 +124,7 @@ public final class SessionReplies {
     // A later burst may come from another user of a shared connection, so no reply waits for it.
     output.onMoreToCome(
         first != null
-            && first.state().isRunning()
+            && first.state().isUnderWay()
             && (first.isItem() || first.burst == unsentBurst));
     return sent != sentBefore;
   }
@@ -235,7 +244,7 @@ public final class SessionReplies {
   /** Whether the next reply depends on the cluster alone, and not on any client. */
   public boolean isExecuting() {
     PendingCall first = first();
-    return first != null && first.state().isRunning() && !first.mayBlock();
+    return first != null && first.state().isUnderWay() && !first.mayBlock();
   }
 
   /** Whether the next reply has been dropped, and runs again once there is memory for it. */

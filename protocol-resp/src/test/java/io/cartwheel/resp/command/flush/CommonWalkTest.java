@@ -34,6 +34,7 @@ class CommonWalkTest {
       new Flushes(
           console.faults,
           console.ring.flushes()::readKeyspaces,
+          console.ring.flushes()::takeCutoff,
           time.newLoop(),
           time,
           console.frontMetrics());

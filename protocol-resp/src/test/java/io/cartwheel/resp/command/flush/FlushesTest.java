@@ -33,6 +33,7 @@ class FlushesTest {
       new Flushes(
           console.faults,
           console.ring.flushes()::readKeyspaces,
+          console.ring.flushes()::takeCutoff,
           time.newLoop(),
           time,
           console.frontMetrics());

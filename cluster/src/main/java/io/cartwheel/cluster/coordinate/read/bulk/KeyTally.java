@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.coordinate.read.bulk;
 
 import io.cartwheel.cluster.coordinate.read.bulk.Outcome.Missed;
+import io.cartwheel.cluster.message.BulkReadMessages;
 import io.cartwheel.cluster.message.BulkReadMessages.Answer;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Quorum;
@@ -28,6 +29,7 @@ final class KeyTally {
   private long agreeing;
   private long digest;
   private long removals;
+  private boolean isUnchanged = true;
   private @Nullable Answer content;
   private @Nullable Missed miss;
 
@@ -87,7 +89,7 @@ final class KeyTally {
   /** An answer may come twice. After one that is out of sync, the caller has to hedge. */
   void onAnswer(int place, Answer answer, boolean hasContent) {
     switch (answer.status()) {
-      case FOUND -> onFound(place, answer, hasContent);
+      case FOUND, UNCHANGED -> onFound(place, answer, hasContent);
       case OUT_OF_SYNC -> onFailed(place);
       case TOO_LARGE -> miss = Missed.TOO_LARGE;
       case REFUSED -> miss = Missed.UNCONFIRMED;
@@ -100,6 +102,7 @@ final class KeyTally {
       return;
     }
     removals += has(agreeing, place) ? 0 : answer.removals();
+    isUnchanged &= answer.status() == BulkReadMessages.Status.UNCHANGED;
     agreeing |= 1L << place;
     digest = answer.digest();
     content = hasContent ? answer : content;
@@ -129,6 +132,11 @@ final class KeyTally {
   /** Null unless it was needed and has come. */
   @Nullable Answer content() {
     return content;
+  }
+
+  /** The last writer has locked a quorum, and so one of the owners that agree. */
+  boolean isUnchanged() {
+    return isUnchanged;
   }
 
   /** A missing key has the same version again only if the same owners have answered. */

@@ -10,8 +10,10 @@ public sealed interface Outcome {
    * @param rows those that were needed, without a mint that this node could use
    * @param version two reads get the same only if the key has not changed in between
    * @param askedMillis the time before the owners were asked, by which expiry is judged
+   * @param wasCommittedBefore whether the rows are known to have been committed by then
    */
-  record Found(Pack rows, long version, long askedMillis) implements Outcome {}
+  record Found(Pack rows, long version, long askedMillis, boolean wasCommittedBefore)
+      implements Outcome {}
 
   enum Missed implements Outcome {
     /** The key is too large for a bulk read. */

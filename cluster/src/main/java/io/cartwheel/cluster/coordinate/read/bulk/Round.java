@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,12 @@ import org.jspecify.annotations.Nullable;
  * After the usual answer time the remaining ones ask their other owners too.
  */
 final class Round extends Operation {
+  /**
+   * An owner's report of an unchanged key covers a round that is shorter; the rest is for drift.
+   */
+  private static final long MAX_UNCHANGED_NANOS =
+      TimeUnit.MILLISECONDS.toNanos(BulkReadMessages.UNCHANGED_MILLIS * 3 / 4);
+
   private final List<Read> reads = new ArrayList<>();
 
   /** Lets the readers of a hot key share one read. Never iterated over. */
@@ -44,10 +51,15 @@ final class Round extends Operation {
   private int unfinished;
   private long begunNanos;
   private long askedMillis;
+
+  /** When the first reader arrived, by a clock that also runs while this node stands still. */
+  private final long askedNanos;
+
   private boolean isHedged;
 
   Round(RequestShard shard) {
     super(shard);
+    askedNanos = shard.time().exactMachineNanos();
   }
 
   boolean isFull() {
@@ -179,7 +191,13 @@ final class Round extends Operation {
         Pack rows = rowsIn(tally.content());
         // Equal digests do not show that a replica with a wrong clock has stripped a value.
         boolean isIntact = !ErasedValues.areIn(rows.head().row(), shard.hybrid().expiry());
-        finish(isIntact ? new Outcome.Found(rows, tally.version(), askedMillis) : Missed.DIFFERENT);
+        boolean isOld =
+            tally.isUnchanged()
+                && shard.time().exactMachineNanos() - askedNanos < MAX_UNCHANGED_NANOS;
+        finish(
+            isIntact
+                ? new Outcome.Found(rows, tally.version(), askedMillis, isOld)
+                : Missed.DIFFERENT);
       }
     }
 

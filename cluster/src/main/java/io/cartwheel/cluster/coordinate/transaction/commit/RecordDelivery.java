@@ -5,6 +5,7 @@ import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.environment.Invariants;
 import io.cartwheel.cluster.message.BulkMessages;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.request.TransactionRun;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.shard.Calls;
@@ -12,6 +13,7 @@ import io.cartwheel.cluster.threshold.ClusterThreshold;
 import io.cartwheel.cluster.threshold.Threshold;
 import io.cartwheel.cluster.version.RequestId;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -81,6 +83,10 @@ public final class RecordDelivery extends Operation {
   private final RequestId attemptId;
   private final Listener listener;
   private final ArrayDeque<CommitRecord.Share> waiting = new ArrayDeque<>();
+
+  /** The shares that may end the {@link TransactionRun#SCAN_LOCK}, and so follow all others. */
+  private final List<CommitRecord.Share> last = new ArrayList<>(0);
+
   private final Set<ShareDelivery> running = new LinkedHashSet<>();
   private final ApplyOutbox outbox;
   private final WitnessMerges merges;
@@ -95,9 +101,10 @@ public final class RecordDelivery extends Operation {
   private boolean isPatchLost;
   private int fewestOwners = Integer.MAX_VALUE;
 
+  /** For a witness, which cannot tell which keys the attempt has only locked. */
   public RecordDelivery(
       RequestShard shard, RequestId attemptId, CommitRecord record, Listener listener) {
-    this(shard, attemptId, record, new WitnessMerges(shard), listener);
+    this(shard, attemptId, record, new WitnessMerges(shard), true, listener);
   }
 
   /**
@@ -108,13 +115,18 @@ public final class RecordDelivery extends Operation {
       RequestId attemptId,
       CommitRecord record,
       WitnessMerges merges,
+      boolean mayHoldScanLock,
       Listener listener) {
     super(shard);
     this.merges = merges;
     this.attemptId = attemptId;
     this.listener = listener;
     this.outbox = new ApplyOutbox(shard, attemptId, this::call);
-    waiting.addAll(record.shares());
+    int lastPartition =
+        mayHoldScanLock ? shard.ring().ownersOf(TransactionRun.SCAN_LOCK).partition() : -1;
+    for (CommitRecord.Share share : record.shares()) {
+      (share.partition() == lastPartition ? last : waiting).add(share);
+    }
     belowQuorum = record.sharesWithRows();
     phase = belowQuorum == 0 ? Phase.COMPLETING : Phase.AWAITING_QUORUMS;
   }
@@ -160,7 +172,11 @@ public final class RecordDelivery extends Operation {
       }
     }
     outbox.flush();
-    if (running.isEmpty() && !isEnded()) {
+    if (running.isEmpty() && !last.isEmpty()) {
+      waiting.addAll(last);
+      last.clear();
+      advance();
+    } else if (running.isEmpty() && !isEnded()) {
       finish();
     }
   }

@@ -79,7 +79,8 @@ final class ClaimRequest extends LockRequest {
             && ports.holders.lend(asked.attempt().id(), claim.partition(), claim.key(), dot))) {
       fail(Status.CONFLICT);
     } else {
-      done.accept(this, new ClaimResult(Status.HELD, digest), head);
+      Status status = ports.shard.hasBlockedClients(claim.key()) ? Status.AWAITED : Status.HELD;
+      done.accept(this, new ClaimResult(status, digest), head);
     }
   }
 

@@ -149,7 +149,16 @@ final class Grant {
       shard.send(from, unchecked.toRefusal(asked.id()));
     } else {
       checkedArrivals = pin().arrivals();
-      grant(asked, replicas, false, reply -> shard.send(from, reply));
+      grant(
+          asked,
+          replicas,
+          false,
+          reply ->
+              shard.send(
+                  from,
+                  reply instanceof Granted granted
+                      ? granted.awaited(shard.hasBlockedClients(key))
+                      : reply));
     }
   }
 

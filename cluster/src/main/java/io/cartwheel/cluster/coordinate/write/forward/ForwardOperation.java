@@ -12,6 +12,7 @@ import io.cartwheel.cluster.coordinate.write.execute.WritePipeline;
 import io.cartwheel.cluster.message.ForwardMessages;
 import io.cartwheel.cluster.message.ForwardMessages.Forwarded.Outcome;
 import io.cartwheel.cluster.message.ForwardMessages.Write;
+import io.cartwheel.cluster.request.Caller;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
@@ -67,6 +68,11 @@ public final class ForwardOperation<R> extends UpdateCall<R> {
     if (request.isRetry()) {
       attempts.onEarlierAttempt();
     }
+  }
+
+  @Override
+  protected Caller caller() {
+    return request.caller();
   }
 
   @Override

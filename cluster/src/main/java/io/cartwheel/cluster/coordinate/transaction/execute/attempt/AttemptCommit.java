@@ -105,8 +105,10 @@ final class AttemptCommit implements RecordSender.Listener, RecordDelivery.Liste
     }
     CommitRecord rows = builder.build(isRemoval);
     DataMove found = mayMoveData() ? RecordStorage.findMove(keys, builder) : null;
+    // An owner that merges from its copy of the record would end the scan lock early.
+    boolean mayMergeCopies = rows.isMergedAtOnce() && !workspace.hasScanLock();
     boolean isSynced =
-        RecordStorage.endangersOldData(keys, builder) || (found != null && !rows.isMergedAtOnce());
+        RecordStorage.endangersOldData(keys, builder) || (found != null && !mayMergeCopies);
     CommitRecord built = isSynced ? rows.synced(shard.thresholds()) : rows;
     if (built.hasRows() && (isSynced || !built.isSmall()) && state.plan.isShared()) {
       // One member would hold the others up.
@@ -150,7 +152,7 @@ final class AttemptCommit implements RecordSender.Listener, RecordDelivery.Liste
     state.enter(Phase.PROPOSING);
     record = built;
     executor.delivered().tell(attempt.witnesses());
-    if (early != EarlyMergeRule.NO_MERGE) {
+    if (early != EarlyMergeRule.NO_MERGE && !workspace.hasScanLock()) {
       state.merges.plan(attempt, built, move != null, early == EarlyMergeRule.KEEP_LOCKS);
     }
     sender = new RecordSender(shard, attempt, built, state.merges, rule, this);
@@ -213,7 +215,8 @@ final class AttemptCommit implements RecordSender.Listener, RecordDelivery.Liste
   private void deliver() {
     Invariants.check(state.phase() == Phase.DELIVERING, "owners get only rows that have committed");
     holders = move == null ? attempt.witnesses() : state.merges.sendCopies(attempt, record(), move);
-    new RecordDelivery(shard, attempt.id(), record(), state.merges, this).start();
+    new RecordDelivery(shard, attempt.id(), record(), state.merges, workspace.hasScanLock(), this)
+        .start();
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.cartwheel.cluster.coordinate.transaction.execute.attempt;
 
 import io.cartwheel.cluster.coordinate.transaction.execute.context.Abort;
 import io.cartwheel.cluster.coordinate.transaction.execute.context.Member;
+import io.cartwheel.cluster.request.Caller;
 import io.cartwheel.cluster.ring.Key;
 import java.util.List;
 import java.util.Set;
@@ -27,6 +28,14 @@ public interface AttemptListener {
    * @param running the member whose run it ended; null if none was running
    */
   void onAborted(Abort why, @Nullable Member<?> running);
+
+  /**
+   * The attempt has spent the last so many nanoseconds at a lock, or in a script. A shared batch
+   * does neither.
+   *
+   * @param cause the script's client, who is not held up by that
+   */
+  default void onHeldUp(long nanos, Caller cause) {}
 
   /** The members are going to be answered, and the next batch may ask for the locks. */
   void onDecided();

@@ -21,6 +21,7 @@ import io.cartwheel.cluster.coordinate.transaction.execute.workspace.KeySources;
 import io.cartwheel.cluster.coordinate.transaction.execute.workspace.Workspace;
 import io.cartwheel.cluster.coordinate.transaction.execute.workspace.WorkspaceKey;
 import io.cartwheel.cluster.message.Attempt;
+import io.cartwheel.cluster.request.Caller;
 import io.cartwheel.cluster.request.ValueNeed;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
@@ -28,6 +29,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +39,9 @@ import org.jspecify.annotations.Nullable;
  * #runOnThread}.
  */
 public final class BatchAttempt implements Run.Host {
+  /** Shorter scripts are ordinary load, and not worth a report to all who wait behind them. */
+  private static final long NOTABLE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
   private final ExecutorShard executor;
   private final RequestShard shard;
   private final List<Member<?>> members;
@@ -54,6 +59,12 @@ public final class BatchAttempt implements Run.Host {
   private boolean isRunning;
   private int next;
   private boolean isInRunLoop;
+
+  /** When the running members were handed to their thread. */
+  private long threadNanos;
+
+  /** The first of them; -1 while the thread has none. */
+  private int firstOnThread = -1;
 
   public BatchAttempt(
       ExecutorShard executor,
@@ -82,7 +93,13 @@ public final class BatchAttempt implements Run.Host {
         new Workspace(sources, memory, new AttemptClock(shard.hybrid(), plan.lateAttempts()));
     this.runner = new CommandRunner(executor, workspace);
     this.loader =
-        new WorkspaceLoader(new LockScope(sources, workspace, state.asked, plan.isShared()));
+        new WorkspaceLoader(
+            new LockScope(
+                sources,
+                workspace,
+                state.asked,
+                plan.isShared(),
+                nanos -> listener.onHeldUp(nanos, Caller.NONE)));
   }
 
   public void start() {
@@ -217,6 +234,8 @@ public final class BatchAttempt implements Run.Host {
       } else {
         // Only the loop may draw request ids.
         members.forEach(member -> member.id(executor.ids()));
+        threadNanos = shard.time().machineNanos();
+        firstOnThread = next;
         thread.execute(this::runOnThread);
       }
     }
@@ -291,6 +310,21 @@ public final class BatchAttempt implements Run.Host {
     }
   }
 
+  /** Tells the other clients of the time that the members on the thread have taken. */
+  private void reportScripts() {
+    long nanos = firstOnThread < 0 ? 0 : shard.time().machineNanos() - threadNanos;
+    if (nanos > NOTABLE_NANOS) {
+      Caller first = members.get(firstOnThread).request().caller();
+      boolean isOneClient =
+          members.subList(firstOnThread, next).stream()
+              .allMatch(one -> one.request().caller() == first);
+      shard
+          .lockWaits()
+          .onWaited(nanos, waited -> listener.onHeldUp(waited, isOneClient ? first : Caller.NONE));
+    }
+    firstOnThread = -1;
+  }
+
   private void finish() {
     Abort why = workspace.aborted();
     if (why == null) {
@@ -326,6 +360,7 @@ public final class BatchAttempt implements Run.Host {
   @Override
   public void onEnded() {
     isRunning = false;
+    reportScripts();
     if (!isInRunLoop) {
       runMembers();
     }

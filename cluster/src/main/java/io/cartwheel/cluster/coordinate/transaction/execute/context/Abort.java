@@ -30,6 +30,8 @@ public record Abort(
     STALE,
     /** See {@code AttemptClock}: it runs again at once, and first locks all that it has read. */
     LATE,
+    /** The running member scans, after others have changed keys: it goes to the next batch. */
+    AFTER_CHANGES,
     /** An owner has not confirmed its reads or locks: it runs again at once, and locks first. */
     UNCONFIRMED,
     /** A node has failed or refused: it runs again for a while. */

@@ -9,6 +9,7 @@ import io.cartwheel.cluster.request.Receipt;
 import io.cartwheel.cluster.request.RequestEvents;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.TransactionRequest;
+import io.cartwheel.cluster.request.WakeUp;
 import io.cartwheel.cluster.version.RequestId;
 import java.util.List;
 import java.util.Objects;
@@ -30,6 +31,7 @@ public final class Member<R> {
   private @Nullable R result;
   private boolean hasChanges;
   private long executedTime;
+  private @Nullable Supplier<@Nullable WakeUp> woken;
 
   private boolean isAnswered;
   private boolean wasFenced;
@@ -63,6 +65,18 @@ public final class Member<R> {
     executedTime = hybridTime;
     result = outcome;
     hasChanges = withChanges;
+  }
+
+  /**
+   * @param wakeUp gives the blocked clients that its last run has woken, after the commit
+   */
+  public void onFilled(Supplier<@Nullable WakeUp> wakeUp) {
+    woken = wakeUp;
+  }
+
+  /** It has spent the last so many nanoseconds behind other clients, as far as it was here. */
+  public void onHeldUp(long nanos, long nowNanos) {
+    request.caller().onHeldUp(Math.min(nanos, nowNanos - arrivalNanos));
   }
 
   /** Whether its last run has left messages to publish. */
@@ -114,6 +128,10 @@ public final class Member<R> {
    * @param owners that have stored its changes, if it has any
    */
   public void succeed(RequestShard shard, int owners) {
+    WakeUp wakeUp = isAnswered || !hasChanges || woken == null ? null : woken.get();
+    if (wakeUp != null) {
+      request.caller().onWoken(wakeUp);
+    }
     answer(shard, new Result<>(result, null, hasChanges ? owners : Result.NOT_WRITTEN));
   }
 

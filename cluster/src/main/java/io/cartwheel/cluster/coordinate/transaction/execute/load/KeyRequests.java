@@ -204,6 +204,9 @@ final class KeyRequests {
         onBlocked(how);
         return;
       }
+      if (how.outcome() == Outcome.LOCKED) {
+        scope.onPollEnded();
+      }
       if (how.outcome() != Outcome.BUSY) {
         busy = null;
       } else if (busy == null) {
@@ -328,7 +331,11 @@ final class KeyRequests {
 
     @Override
     void take(Message.Reply reply) {
-      if (!workspace.onGranted(entry, (Granted) reply)) {
+      Granted granted = (Granted) reply;
+      if (granted.isAwaited()) {
+        entry.onAwaitedAt(target);
+      }
+      if (!workspace.onGranted(entry, granted)) {
         workspace.abort(Abort.stale(key));
       }
     }

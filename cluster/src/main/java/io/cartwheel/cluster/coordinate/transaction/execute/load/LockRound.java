@@ -15,7 +15,6 @@ import io.cartwheel.cluster.message.BulkMessages.ClaimResult;
 import io.cartwheel.cluster.message.BulkMessages.LockAll;
 import io.cartwheel.cluster.message.BulkMessages.LockedAll;
 import io.cartwheel.cluster.message.BulkMessages.Role;
-import io.cartwheel.cluster.message.BulkMessages.Status;
 import io.cartwheel.cluster.message.BulkMessages.TryLockAll;
 import io.cartwheel.cluster.message.FetchMessages.FetchClaim;
 import io.cartwheel.cluster.message.FetchMessages.FetchResult;
@@ -313,11 +312,15 @@ final class LockRound extends Operation {
     }
 
     private void onResult(Item item, ClaimResult result) {
-      if (result.status() != Status.HELD && tryLeaveBehind(item.key)) {
+      if (!result.isHeld() && tryLeaveBehind(item.key)) {
         return;
       }
       switch (result.status()) {
         case HELD -> onDigest(item, result.digest());
+        case AWAITED -> {
+          item.key.onAwaitedAt(item.node);
+          onDigest(item, result.digest());
+        }
         case WAITING -> onWaiting(item);
         case CONFLICT -> workspace.abort(Abort.stale(item.key.key()));
         case REFUSED -> onRefused(item);
@@ -350,6 +353,7 @@ final class LockRound extends Operation {
 
     private void onWaiting(Item item) {
       if (!scope.isShared() && deadline.restartAfterLock()) {
+        scope.onPollEnded();
         peer.waiting.addFirst(item);
       } else {
         workspace.abort(new Abort(Abort.Cause.LOCKED, item.key.key(), null, AttemptResult.LOCKED));

@@ -6,6 +6,7 @@ import io.cartwheel.cluster.coordinate.transaction.execute.workspace.KeySources;
 import io.cartwheel.cluster.coordinate.transaction.execute.workspace.Workspace;
 import io.cartwheel.cluster.coordinate.transaction.execute.workspace.WorkspaceKey;
 import io.cartwheel.cluster.message.Attempt;
+import java.util.function.LongConsumer;
 
 /**
  * What the rounds of one attempt share. On its shard's loop only.
@@ -14,9 +15,19 @@ import io.cartwheel.cluster.message.Attempt;
  *     the workspace
  * @param isShared whether it belongs to a {@code SharedBatch}, and so aborts rather than wait for
  *     one key
+ * @param onHeldUp told how long it has waited for a lock
  */
 public record LockScope(
-    KeySources sources, Workspace workspace, CommitRecord.Builder asked, boolean isShared) {
+    KeySources sources,
+    Workspace workspace,
+    CommitRecord.Builder asked,
+    boolean isShared,
+    LongConsumer onHeldUp) {
+  /** A request has waited for another attempt's lock, and asks again. */
+  void onPollEnded() {
+    shard().lockWaits().onPollEnded(onHeldUp);
+  }
+
   RequestShard shard() {
     return sources.executor().shard();
   }

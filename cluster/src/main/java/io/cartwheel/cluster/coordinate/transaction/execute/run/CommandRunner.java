@@ -223,6 +223,9 @@ public final class CommandRunner {
       } else {
         key.apply(drafts.get(k), made.get(k));
       }
+      if (drafts.get(k).takeMayWake() && !context.isAbandoned()) {
+        workspace.filled().add(key);
+      }
       key.copy().onExecuted();
       time.onExecuted(key, drafts.get(k), context);
     }

@@ -72,6 +72,7 @@ public final class Run<R> implements TransactionRun<R> {
   private final RequestId id;
   private final long changesBefore;
   private final long bytesBefore;
+  private final int filledBefore;
   private final AtomicBoolean isEnded = new AtomicBoolean();
   private long commands;
   private long bodyBytes;
@@ -97,6 +98,7 @@ public final class Run<R> implements TransactionRun<R> {
     this.id = member.id(executor.ids());
     this.changesBefore = runner.changes();
     this.bytesBefore = workspace.usedBytes();
+    this.filledBefore = workspace.filled().size();
   }
 
   /** On the attempt's loop, or on the thread of a body that blocks. */
@@ -231,6 +233,28 @@ public final class Run<R> implements TransactionRun<R> {
     bodyBytes = bytes;
   }
 
+  @Override
+  public boolean mayContinuePipeline() {
+    return workspace.filled().tryPass(filledBefore);
+  }
+
+  @Override
+  public void requireNoEarlierChanges() {
+    if (changesBefore > 0) {
+      workspace.abort(Abort.of(Abort.Cause.AFTER_CHANGES));
+    }
+  }
+
+  @Override
+  public boolean existedBefore(Key key) {
+    return workspace.entryOf(key).existedAt(workspace.time().instantMillis());
+  }
+
+  @Override
+  public void abort() {
+    workspace.abort(Abort.of(Abort.Cause.RERUN));
+  }
+
   /** Whether it has changed the workspace. */
   private boolean hasChanges() {
     return runner.changes() != changesBefore;
@@ -238,7 +262,11 @@ public final class Run<R> implements TransactionRun<R> {
 
   @Override
   public void commit(R result) {
-    Runnable outcome = () -> member.onRun(result, hasChanges(), executor.shard().hybrid().now());
+    Runnable outcome =
+        () -> {
+          member.onRun(result, hasChanges(), executor.shard().hybrid().now());
+          member.onFilled(workspace.filled().wakeUpSince(filledBefore));
+        };
     if (member.request().thread() == null) {
       end(true, outcome);
     } else if (isEnded.compareAndSet(false, true)) {

@@ -12,6 +12,7 @@ import io.cartwheel.cluster.coordinate.transaction.execute.context.Abort;
 import io.cartwheel.cluster.coordinate.transaction.execute.context.ExecutorMemory;
 import io.cartwheel.cluster.coordinate.transaction.execute.context.ExecutorShard;
 import io.cartwheel.cluster.coordinate.transaction.execute.context.Member;
+import io.cartwheel.cluster.request.Caller;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
@@ -23,6 +24,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,6 +64,9 @@ final class Batch extends Operation implements AttemptListener {
 
     /** The member has left the batch, because it needs a key that is blocked or lacks owners. */
     void onBlocked(Member<?> member, Key key);
+
+    /** The transactions that wait for the batch to end. */
+    List<Member<?>> waiting();
 
     /** As {@link AttemptListener#runAgain}. */
     void runAgain(Member<?> member);
@@ -174,6 +179,15 @@ final class Batch extends Operation implements AttemptListener {
   }
 
   @Override
+  public void onHeldUp(long nanos, Caller cause) {
+    long now = shard.time().machineNanos();
+    Stream.of(members, deferred, listener.waiting())
+        .flatMap(List::stream)
+        .filter(member -> member.request().caller() != cause)
+        .forEach(member -> member.onHeldUp(nanos, now));
+  }
+
+  @Override
   public void onDecided() {
     end();
     listener.onEnded(deferred, NO_FAULT);
@@ -200,6 +214,7 @@ final class Batch extends Operation implements AttemptListener {
       case W_TOO_LARGE -> split(shard.failureOf(why.refusal(), shard.time().machineNanos(), false));
       case STALE, UNCONFIRMED -> onNotValidated(why.key());
       case LATE -> onLate(why.used());
+      case AFTER_CHANGES -> deferFrom(Math.max(1, members.indexOf(running)));
       case RERUN, AWAITS_MEMORY -> {
         faultNanos = NO_FAULT;
         onConflict();
@@ -350,11 +365,15 @@ final class Batch extends Operation implements AttemptListener {
     if (members.size() == 1) {
       members.get(0).fail(shard, ofOne);
     } else {
-      List<Member<?>> second = members.subList(members.size() / 2, members.size());
-      deferred.addAll(0, second);
-      second.clear();
-      contended.clear();
+      deferFrom(members.size() / 2);
     }
+  }
+
+  private void deferFrom(int index) {
+    List<Member<?>> rest = members.subList(Math.min(index, members.size()), members.size());
+    deferred.addAll(0, rest);
+    rest.clear();
+    contended.clear();
   }
 
   @Override

@@ -75,6 +75,13 @@ public final class BatchScheduler {
     }
 
     @Override
+    public List<Member<?>> waiting() {
+      synchronized (BatchScheduler.this) {
+        return List.copyOf(waiting);
+      }
+    }
+
+    @Override
     public void runAgain(Member<?> member) {
       resume(member);
     }

@@ -16,6 +16,7 @@ import io.cartwheel.cluster.message.FetchMessages.Snapshot;
 import io.cartwheel.cluster.message.TransactionMessages;
 import io.cartwheel.cluster.request.Publication;
 import io.cartwheel.cluster.request.RequestEvents;
+import io.cartwheel.cluster.request.TransactionRun;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.request.ValueNeed;
 import io.cartwheel.cluster.ring.Key;
@@ -61,16 +62,22 @@ public final class Workspace {
   private final List<Update.Event> events = new ArrayList<>(0);
 
   private final List<Publication.Expiry> expiries = new ArrayList<>(0);
+  private final FilledKeys filled;
   private int loadedKeys;
 
   public Workspace(KeySources sources, ExecutorMemory.Account memory, AttemptClock time) {
     this.sources = sources;
+    this.filled = new FilledKeys(sources);
     this.time = time;
     this.memory = memory;
   }
 
   public AttemptClock time() {
     return time;
+  }
+
+  public FilledKeys filled() {
+    return filled;
   }
 
   /** The first cause counts. */
@@ -273,8 +280,12 @@ public final class Workspace {
    */
   public void onValidated() {
     time.onValidated();
+    Key awaited = filled.passedInError();
     if (time.isLate()) {
       abort(lateness());
+    } else if (awaited != null) {
+      // The next attempt locks the key before it runs, and so knows of its clients.
+      abort(Abort.stale(awaited));
     }
   }
 
@@ -387,6 +398,11 @@ public final class Workspace {
 
   public int eventCount() {
     return events.size();
+  }
+
+  /** As {@link TransactionRun#SCAN_LOCK}. */
+  public boolean hasScanLock() {
+    return keys.containsKey(TransactionRun.SCAN_LOCK);
   }
 
   /** The keys whose locks the commit has to end. */

@@ -21,6 +21,7 @@ import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.version.Dot;
 import io.cartwheel.cluster.version.Lifetimes;
+import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StringPatch;
 import java.util.List;
@@ -79,6 +80,9 @@ public final class WorkspaceKey {
   private boolean missesWholeValue;
   private boolean isLockedEverywhere;
   private boolean isLeftBehind;
+
+  /** The owner at which clients are blocked on the key; null unless a lock's reply has said so. */
+  private @Nullable NodeName awaitedAt;
 
   /** Null unless the copy's value is read in parts. */
   private @Nullable FetchedBlocks blocks;
@@ -219,6 +223,20 @@ public final class WorkspaceKey {
 
   public void onLockAsked() {
     mayBeLocked = true;
+  }
+
+  public void onAwaitedAt(NodeName owner) {
+    awaitedAt = awaitedAt == null || owner.equals(coordinator) ? owner : awaitedAt;
+  }
+
+  public @Nullable NodeName awaitedAt() {
+    return awaitedAt;
+  }
+
+  /** Whether the key lived at this time, before the attempt's changes. */
+  public boolean existedAt(long millis) {
+    Row head = copy().originalHead();
+    return Reading.of(head, replicas.keyspace().showsNewest(head.hasTokenWrite()), millis).exists();
   }
 
   public boolean mayBeLocked() {
