@@ -70,8 +70,11 @@ public final class EventMessages {
    *
    * @param process drawn by the member at its start
    * @param number greater with each report of that process
+   * @param rank a gateway's place among all {@code nodes} that serve, since it hears of no other
+   * @param nodes 0 if the report has no rank
    */
-  public record LinkState(long id, long process, long number, List<NodeName> peers)
+  public record LinkState(
+      long id, long process, long number, List<NodeName> peers, int rank, int nodes)
       implements Message {}
 
   /** The sender will tell. */

@@ -211,6 +211,7 @@ public sealed interface Message
   /** The reply to a transaction's message. */
   sealed interface TransactionReply extends Reply
       permits TransactionMessages.Granted,
+          TransactionMessages.GrantedAndAwaited,
           BulkMessages.LockedAll,
           BulkMessages.AppliedAll,
           TransactionMessages.Fetched,

@@ -89,29 +89,32 @@ public final class TransactionMessages {
    * @param dot the key's next; the attempt may use it and those that follow
    * @param spent the writes that the key's floor may pass
    * @param index all of the key's index that is not in its pages
-   * @param isAwaited whether clients are blocked on the key at the sender
    */
-  public record Granted(
-      long id, Row head, Dot dot, Frontier spent, byte[] index, Excerpt excerpt, boolean isAwaited)
+  public record Granted(long id, Row head, Dot dot, Frontier spent, byte[] index, Excerpt excerpt)
       implements TransactionReply {
-    public Granted(long id, Row head, Dot dot, Frontier spent, byte[] index, Excerpt excerpt) {
-      this(id, head, dot, spent, index, excerpt, false);
-    }
-
-    public Granted awaited(boolean isNow) {
-      return isNow == isAwaited ? this : new Granted(id, head, dot, spent, index, excerpt, isNow);
-    }
-
     /** As {@link Row#omittingValueOver}; only for a key without elements. */
     public Granted omittingValueOver(long bytes) {
       return head.sizeBytes() <= bytes
           ? this
-          : new Granted(id, head.omittingValueOver(bytes), dot, spent, index, excerpt, isAwaited);
+          : new Granted(id, head.omittingValueOver(bytes), dot, spent, index, excerpt);
     }
 
     @Override
     public long batchedBytes() {
       return HEADER_BYTES + head.sizeBytes() + index.length + excerpt.sizeBytes();
+    }
+  }
+
+  /** The reply of a coordinator at which clients are blocked on the key. */
+  public record GrantedAndAwaited(Granted granted) implements TransactionReply {
+    @Override
+    public long id() {
+      return granted.id();
+    }
+
+    @Override
+    public long batchedBytes() {
+      return granted.batchedBytes();
     }
   }
 

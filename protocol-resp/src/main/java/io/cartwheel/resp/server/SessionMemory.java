@@ -112,9 +112,14 @@ final class SessionMemory {
     return budget.takeState(bytes);
   }
 
-  /** The words of a blocked command count as state, because they may stay for ever. */
+  /**
+   * The words of a blocked command count as state, because they may stay for ever. They count from
+   * its first attempt, or a sudden crowd would be admitted without them.
+   */
   private long blockedBytes() {
-    return parts.client.blocking().isOn() ? parts.replies.firstWordBytes() : 0;
+    return parts.client.blocking().isOn() || parts.replies.isAboutToBlock()
+        ? parts.replies.firstWordBytes()
+        : 0;
   }
 
   /** Whether the request is complete for which it has got the overdraft. */

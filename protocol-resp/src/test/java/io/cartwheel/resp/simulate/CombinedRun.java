@@ -214,6 +214,13 @@ final class CombinedRun {
       workloads.add(
           new InDatabase(
               first.any(databases), expires ? LeaseWorkload::new : VersionWorkload::new));
+      workloads.add(
+          switch (first.random.nextInt(4)) {
+            case 0 -> new InDatabase(first.any(databases), ReadOrderWorkload::new);
+            case 1 -> new InDatabase(first.any(databases), ServedWorkload::new);
+            case 2 -> new InDatabase(SeatWorkload.DATABASE, SeatWorkload::new);
+            default -> new InDatabase(FlushWorkload.DATABASE, FlushWorkload::new);
+          });
     }
     if (!first.isLinearizable()) {
       workloads.add(new InDatabase(first.any(databases), CartWorkload::new));

@@ -1,13 +1,16 @@
 package io.cartwheel.cluster.bus.route;
 
 import io.cartwheel.cluster.environment.Backoff;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.EventMessages;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.Question;
 import io.cartwheel.cluster.shard.RepeatedCall;
 import io.cartwheel.cluster.shard.Shard;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 
@@ -20,7 +23,9 @@ final class LinkReports {
   private static final int FIRST_REPEAT_MILLIS = 50;
   private static final int MAX_REPEAT_MILLIS = 400;
 
-  private record Sent(List<NodeName> peers, RepeatedCall call) {}
+  private record Content(List<NodeName> peers, int rank, int nodes) {}
+
+  private record Sent(Content content, RepeatedCall call) {}
 
   private final Shard shard;
   private final Map<NodeName, Sent> latest = new TreeMap<>();
@@ -31,7 +36,7 @@ final class LinkReports {
   }
 
   /** Sends a report to each peer whose latest one is out of date. */
-  void update() {
+  void update(SortedSet<NodeName> serving) {
     if (shard.ring().isOutside()) {
       List.copyOf(latest.keySet()).forEach(this::reset);
       return;
@@ -39,24 +44,37 @@ final class LinkReports {
     List<NodeName> members = List.copyOf(shard.health().reachable());
     List<NodeName> all = List.copyOf(shard.health().servingPeers());
     // Gateways reach each other through a relay, so they need not hear of each other.
-    all.forEach(peer -> report(peer, members.contains(peer) ? all : members));
+    List<NodeName> ranked =
+        Feature.NODE_RANKS.isActiveAt(shard.ring().clusterVersion())
+            ? List.copyOf(serving)
+            : List.of();
+    for (NodeName peer : all) {
+      report(
+          peer,
+          members.contains(peer)
+              ? new Content(all, 0, 0)
+              : new Content(
+                  members, Math.max(0, Collections.binarySearch(ranked, peer)), ranked.size()));
+    }
   }
 
-  private void report(NodeName to, List<NodeName> peers) {
+  private void report(NodeName to, Content content) {
     Sent last = latest.get(to);
-    if (last != null && last.peers.equals(peers)) {
+    if (last != null && last.content.equals(content)) {
       return;
     }
     reset(to);
     long next = ++number;
     RepeatedCall call =
         new RepeatedCall(shard, new Backoff(FIRST_REPEAT_MILLIS, MAX_REPEAT_MILLIS), failure -> {});
-    latest.put(to, new Sent(peers, call));
+    latest.put(to, new Sent(content, call));
     call.ask(
         new Question<>(
             to,
             EventMessages.Notified.class,
-            id -> new EventMessages.LinkState(id, shard.incarnation(), next, peers)),
+            id ->
+                new EventMessages.LinkState(
+                    id, shard.incarnation(), next, content.peers, content.rank, content.nodes)),
         acknowledgement -> {});
   }
 

@@ -247,6 +247,12 @@ public final class SessionReplies {
     return first != null && first.state().isUnderWay() && !first.mayBlock();
   }
 
+  /** Whether the oldest command has begun, and may block. */
+  public boolean isAboutToBlock() {
+    PendingCall first = first();
+    return first != null && first.mayBlock() && first.state().isRunning() && !first.isInBatch;
+  }
+
   /** Whether the next reply has been dropped, and runs again once there is memory for it. */
   public boolean awaitsMemory() {
     PendingCall first = first();

@@ -18,6 +18,7 @@ import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.TransactionMessages.Fetch;
 import io.cartwheel.cluster.message.TransactionMessages.Fetched;
 import io.cartwheel.cluster.message.TransactionMessages.Granted;
+import io.cartwheel.cluster.message.TransactionMessages.GrantedAndAwaited;
 import io.cartwheel.cluster.message.TransactionMessages.Lock;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
@@ -156,8 +157,8 @@ final class Grant {
           reply ->
               shard.send(
                   from,
-                  reply instanceof Granted granted
-                      ? granted.awaited(shard.hasBlockedClients(key))
+                  reply instanceof Granted granted && shard.hasBlockedClients(key)
+                      ? new GrantedAndAwaited(granted)
                       : reply));
     }
   }

@@ -19,6 +19,7 @@ import io.cartwheel.cluster.message.TransactionMessages;
 import io.cartwheel.cluster.message.TransactionMessages.Fetch;
 import io.cartwheel.cluster.message.TransactionMessages.Fetched;
 import io.cartwheel.cluster.message.TransactionMessages.Granted;
+import io.cartwheel.cluster.message.TransactionMessages.GrantedAndAwaited;
 import io.cartwheel.cluster.message.TransactionMessages.Lock;
 import io.cartwheel.cluster.message.TransactionMessages.LockWithoutValue;
 import io.cartwheel.cluster.ring.Key;
@@ -331,9 +332,12 @@ final class KeyRequests {
 
     @Override
     void take(Message.Reply reply) {
-      Granted granted = (Granted) reply;
-      if (granted.isAwaited()) {
+      Granted granted;
+      if (reply instanceof GrantedAndAwaited awaited) {
         entry.onAwaitedAt(target);
+        granted = awaited.granted();
+      } else {
+        granted = (Granted) reply;
       }
       if (!workspace.onGranted(entry, granted)) {
         workspace.abort(Abort.stale(key));
