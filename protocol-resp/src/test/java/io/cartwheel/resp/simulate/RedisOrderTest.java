@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class RedisOrderTest extends MessageFixture {
   private static final String SLOW_SCRIPT =
-      "EVAL \"redis.call('INCR', KEYS[1]) for _ = 1, %d do redis.call('EXISTS', KEYS[1]) end\" 1 hot"
+      "EVAL \"redis.call('INCR', 'hot') for _ = 1, %d do redis.call('EXISTS', 'hot') end\" 0"
           .formatted(3 * SimulatedThreads.COMMANDS_PER_SECOND);
 
   /** Runs the workload at two gateways, and at the members. */
@@ -148,7 +148,7 @@ class RedisOrderTest extends MessageFixture {
       long dropped = node.total("connections.abandoned");
       InlineClient old = at(node).send(waiting + "\r\nSET state running");
       pass(1_000);
-
+      assertFalse(old.hasReply(), old::reply);
       old.reset();
       at(member(1)).expect("SET state failed", "+OK");
       script.reply();
@@ -182,6 +182,11 @@ class RedisOrderTest extends MessageFixture {
       awaitLease(gateway);
     }
     pass(DETECTION_MILLIS);
+    countAllSubscribers();
+  }
+
+  private void countAllSubscribers() {
+    allNodes().forEach(node -> node.config.isPubSubClusterWide = true);
   }
 
   @Test
@@ -212,7 +217,7 @@ class RedisOrderTest extends MessageFixture {
                 SLOW_SCRIPT
                     .replace("end\"", "end return n\"")
                     .replace(
-                        "redis.call('INCR', KEYS[1])",
+                        "redis.call('INCR', 'hot')",
                         "local n = redis.call('PUBLISH', 'mail', 'hi')"));
     pass(100);
 
@@ -220,7 +225,8 @@ class RedisOrderTest extends MessageFixture {
 
     assertEquals(":1", script.reply());
     pass(50);
-    assertTrue(user.reply().matches("\\*3 \\$7 message \\$4 mail \\$2 hi .+"));
+    String received = user.reply();
+    assertTrue(received.matches("\\*3 \\$7 message \\$4 mail \\$2 hi .+"), received);
     at(gateway(0)).expect("PUBSUB NUMSUB mail", "*2 $4 mail :0");
   }
 
@@ -230,7 +236,7 @@ class RedisOrderTest extends MessageFixture {
     at(gateway(0))
         .send(
             SLOW_SCRIPT.replace(
-                "redis.call('INCR', KEYS[1])", "redis.call('PUBSUB', 'NUMSUB', 'mail')"));
+                "redis.call('INCR', 'hot')", "redis.call('PUBSUB', 'NUMSUB', 'mail')"));
     pass(100);
     InlineClient user = at(gateway(1)).send("SUBSCRIBE mail");
     subscribe(gateway(1), "other");
@@ -246,6 +252,7 @@ class RedisOrderTest extends MessageFixture {
   @CsvSource({"3000, PUBSUB NUMSUB web", "14000, PUBSUB NUMSUB web", "3000, PUBSUB CHANNELS"})
   void subscriberThatACountHasLeftOut_isDisconnected(int pauseMillis, String count) {
     startWithGateways(3, Consistency.TRANSACTIONAL);
+    countAllSubscribers();
     for (SimulatedNode paused : List.of(gateway(1), member(2))) {
       InlineClient counted = subscribe(paused, "web");
       InlineClient other = subscribe(paused, "other");
@@ -256,7 +263,7 @@ class RedisOrderTest extends MessageFixture {
       resume.run();
       pass(5_000);
 
-      assertFalse(counted.isOpen());
+      assertFalse(counted.isOpen(), paused::toString);
       assertEquals(count.endsWith("web"), other.isOpen());
       other.reset();
     }

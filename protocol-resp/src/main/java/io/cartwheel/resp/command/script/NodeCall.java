@@ -27,6 +27,10 @@ record NodeCall(
     UncommittedKeys uncommitted,
     ScriptScans scans)
     implements Call {
+
+  /** RANDOMKEY picks one of about this many keys. */
+  private static final int RANDOM_PAGE_KEYS = 16;
+
   @Override
   public Client client() {
     return script.client();
@@ -55,29 +59,25 @@ record NodeCall(
             : new Result<>(count.value() + uncommitted.growthOf(request.database()), null));
   }
 
+  /** The coordinator would read its candidates, and so wait for the script's own locks. */
   @Override
   public void randomKey(ScanRequest request, Consumer<Result<byte @Nullable []>> done) {
-    Result<byte @Nullable []> stored = scans.randomKey(request);
-    byte[] name = stored.value();
-    boolean isOutdated =
-        stored.failure() == null
-            && (name == null
-                ? !uncommitted.isEmpty()
-                : uncommitted.isDeleted(new Key(request.database(), name)));
-    done.accept(isOutdated ? firstKey(request) : stored);
+    Result<byte @Nullable []> key = keyAfter(scans.random().nextLong(), request);
+    done.accept(key.failure() == null && key.value() == null ? keyAfter(0, request) : key);
   }
 
-  private Result<byte @Nullable []> firstKey(ScanRequest first) {
-    long from = 0;
+  private Result<byte @Nullable []> keyAfter(long position, ScanRequest all) {
+    long from = position;
     do {
-      ScanRequest request = first.startingAt(from);
+      ScanRequest request = all.startingAt(from, RANDOM_PAGE_KEYS);
       Result<ScanPage> stored = scans.scan(request);
       if (stored.failure() != null) {
         return new Result<>(null, stored.failure());
       }
       ScanPage page = uncommitted.layOver(request, stored.value());
       if (!page.keys().isEmpty()) {
-        return new Result<>(page.keys().getFirst().bytes(), null);
+        return new Result<>(
+            page.keys().get(scans.random().nextInt(page.keys().size())).bytes(), null);
       }
       from = page.next();
     } while (from != 0);

@@ -4,7 +4,9 @@ import io.cartwheel.cluster.request.Coordinator.ScanPage;
 import io.cartwheel.cluster.request.Coordinator.ScanRequest;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.resp.command.Call;
+import java.util.SplittableRandom;
 import java.util.function.LongConsumer;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,7 @@ final class ScriptScans {
   private final ScriptThreads threads;
   private final long limitBytes;
   private final LongConsumer reserve;
+  private final RandomGenerator random;
 
   private @Nullable ScanCache cache;
   private long luaBytes;
@@ -35,6 +38,7 @@ final class ScriptScans {
     this.threads = threads;
     this.limitBytes = limitBytes;
     this.reserve = reserve;
+    this.random = new SplittableRandom(threads.monotonicNanos());
   }
 
   Result<ScanPage> scan(ScanRequest request) {
@@ -50,8 +54,8 @@ final class ScriptScans {
     return threads.await(done -> call.count(request, done));
   }
 
-  Result<byte @Nullable []> randomKey(ScanRequest request) {
-    return threads.await(done -> call.randomKey(request, done));
+  RandomGenerator random() {
+    return random;
   }
 
   void onCollected(long bytes) {

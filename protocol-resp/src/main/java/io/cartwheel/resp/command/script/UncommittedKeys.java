@@ -87,10 +87,6 @@ final class UncommittedKeys {
         .sum();
   }
 
-  boolean isDeleted(Key key) {
-    return written.contains(key) && !isLive(key);
-  }
-
   private boolean isLive(Key key) {
     return types.getOrDefault(key.position(), Map.of()).getOrDefault(key, Draft.NONE) != Draft.NONE;
   }

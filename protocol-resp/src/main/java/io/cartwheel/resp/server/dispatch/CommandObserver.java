@@ -91,7 +91,9 @@ final class CommandObserver {
 
   /** As in Redis, a reply precedes the pushes that its call causes, unless the call blocks. */
   void onBegun(PendingCall call) {
-    if (call.causesPushes() || (isTracking() && tracking.mayInvalidate(call))) {
+    // An UNSUBSCRIBE may wait for a script's messages, which must then precede its reply.
+    if ((call.causesPushes() && !call.name().endsWith("unsubscribe"))
+        || (isTracking() && tracking.mayInvalidate(call))) {
       replies.holdPushes(call);
     }
   }
