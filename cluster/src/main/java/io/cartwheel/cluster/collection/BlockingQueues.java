@@ -36,9 +36,9 @@ public interface BlockingQueues {
    */
   boolean isTurnOf(Claim claim, Line line, long supply);
 
-  /** Whether any client has a place at the key. */
-  default boolean isAwaited(Key key) {
-    return false;
+  /** The oldest rank among the places at the key; the greatest time if there is none. */
+  default long awaitedSinceMicros(Key key) {
+    return Long.MAX_VALUE;
   }
 
   /**

@@ -48,6 +48,7 @@ final class Edits {
 
   private int expired;
   private boolean isEdited;
+  private boolean isLoud;
   private boolean mayWake;
   private long elementsRead;
   private int writes;
@@ -133,6 +134,11 @@ final class Edits {
   /** How many have been removed. */
   int expired() {
     return expired;
+  }
+
+  /** Whether it has writes, and each has removed an expired field or was made quietly. */
+  boolean isQuiet() {
+    return !isLoud && !isCleared && (isEdited || expired > 0);
   }
 
   /** Whether every write so far has removed an expired field. */
@@ -242,6 +248,7 @@ final class Edits {
       @Nullable Tally tally,
       @Nullable Derivation derivation) {
     isEdited = true;
+    isLoud |= !execution.isChangingQuietly();
     write(known, element, tally, derivation);
   }
 

@@ -208,10 +208,18 @@ final class HeadDraft {
         : writer.stamp().head(Sibling.EMPTIED, Element.NO_VALUE, expiredMillis).stripped();
   }
 
-  /** A flush must not take the removal of expired fields for a client's later write. */
+  /**
+   * A flush must not take the removal of expired fields, or a consumer's empty read, for a client's
+   * later write. After a single step, the line of the key needs the identity of such a read.
+   */
   private Stamp nextStamp() {
     Stamp stamp = writer.stamp();
-    if (edits.expired() == 0 || !isMaintenance() || !wasCollection()) {
+    boolean isUnnoticed =
+        edits.isQuiet()
+            && !isOverwritten
+            && !setsDeadline
+            && (edits.hasOnlyExpired() || keyspace.consistency().isTransactional());
+    if (!isUnnoticed || !wasCollection()) {
       return stamp;
     }
     long clientTime = original.live().get(0).clientTime();

@@ -64,8 +64,8 @@ public interface FlushesView {
   record Cutoff(long time, LongSupplier present, boolean isKnownToOwners) {}
 
   /**
-   * Takes a time after those of all acknowledged writes. {@code done} gets it on a loop of the node,
-   * while the reachable members are told to give later times to all writes.
+   * Takes a time after those of all acknowledged writes. {@code done} gets it on a loop of the
+   * node, while the reachable members are told to give later times to all writes.
    */
   void takeCutoff(Consumer<Cutoff> done);
 

@@ -62,8 +62,13 @@ public final class BulkMessages {
 
   /**
    * @param digest the {@link io.cartwheel.cluster.collection.KeyDigest} if the lock is held; else 0
+   * @param awaitedSinceMicros with {@link Status#AWAITED}, when the oldest of those clients arrived
    */
-  public record ClaimResult(Status status, long digest) {
+  public record ClaimResult(Status status, long digest, long awaitedSinceMicros) {
+    public ClaimResult(Status status, long digest) {
+      this(status, digest, 0);
+    }
+
     public boolean isHeld() {
       return status == Status.HELD || status == Status.AWAITED;
     }

@@ -33,10 +33,11 @@ public final class EventMessages {
       implements Request {}
 
   /**
-   * Asks for a {@link TransactionMessages.Verdict} once the clients that are blocked on the key
-   * have taken what an attempt has written. There is no reply if that takes too long.
+   * Asks for a {@link TransactionMessages.Verdict} once the clients that have blocked on the key by
+   * {@code untilMicros} have taken what an attempt has written, or are silent.
    */
-  public record AwaitServed(long id, int partition, long epoch, Key key, RequestId attemptId)
+  public record AwaitServed(
+      long id, int partition, long epoch, Key key, RequestId attemptId, long untilMicros)
       implements Request {
     @Override
     public long batchedBytes() {

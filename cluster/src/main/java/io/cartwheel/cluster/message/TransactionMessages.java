@@ -105,8 +105,8 @@ public final class TransactionMessages {
     }
   }
 
-  /** The reply of a coordinator at which clients are blocked on the key. */
-  public record GrantedAndAwaited(Granted granted) implements TransactionReply {
+  /** The reply of a coordinator at which clients have been blocked on the key since that time. */
+  public record GrantedAndAwaited(Granted granted, long sinceMicros) implements TransactionReply {
     @Override
     public long id() {
       return granted.id();

@@ -75,10 +75,13 @@ public interface TransactionRun<R> {
   boolean expect(List<Key> keys);
 
   /**
-   * Whether another command of the same pipeline may follow. It may not once the run has woken
-   * blocked clients, who are to be served first.
+   * Begins the next command of a pipeline, unless the run has woken blocked clients, who are to be
+   * served first.
+   *
+   * @param arrivalMicros in cluster time; the command will not wait for clients that have blocked
+   *     since
    */
-  boolean mayContinuePipeline();
+  boolean tryBeginCommand(long arrivalMicros);
 
   /**
    * Aborts the run if earlier transactions of its batch have changes, which no scan would show. The

@@ -1,6 +1,8 @@
 package io.cartwheel.resp.push;
 
+import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.request.Caller;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -39,11 +41,13 @@ public final class ChannelHolds {
   }
 
   private final EventLoop loop;
+  private final Clock clock;
   private final Map<String, Hold> holds = new LinkedHashMap<>();
   private final Set<Change<?>> waiting = new LinkedHashSet<>();
   private boolean isSweepDue;
 
-  ChannelHolds(EventLoop loop) {
+  ChannelHolds(EventLoop loop, Clock clock) {
+    this.clock = clock;
     this.loop = loop;
   }
 
@@ -55,8 +59,12 @@ public final class ChannelHolds {
    * @param done gets the result of the change, on that loop
    */
   public <T> void change(
-      Predicate<String> channels, Executor connection, Supplier<T> change, Consumer<T> done) {
-    new Change<>(channels, connection, change, done).attempt();
+      Predicate<String> channels,
+      Caller caller,
+      Executor connection,
+      Supplier<T> change,
+      Consumer<T> done) {
+    new Change<>(channels, caller, connection, change, done).attempt();
   }
 
   /**
@@ -119,13 +127,21 @@ public final class ChannelHolds {
   /** It counts as waiting until it is made, so no hold can come between its resumption and that. */
   private final class Change<T> {
     private final Predicate<String> channels;
+    private final Caller caller;
+    private final long sinceNanos = clock.monotonicNanos();
     private final Executor connection;
     private final Supplier<T> action;
     private final Consumer<T> done;
     private boolean isResumed;
 
-    Change(Predicate<String> channels, Executor connection, Supplier<T> action, Consumer<T> done) {
+    Change(
+        Predicate<String> channels,
+        Caller caller,
+        Executor connection,
+        Supplier<T> action,
+        Consumer<T> done) {
       this.channels = channels;
+      this.caller = caller;
       this.connection = connection;
       this.action = action;
       this.done = done;
@@ -144,6 +160,9 @@ public final class ChannelHolds {
         }
         waiting.remove(this);
         result = action.get();
+      }
+      if (isResumed) {
+        caller.onHeldUp(clock.monotonicNanos() - sinceNanos);
       }
       done.accept(result);
     }

@@ -2,6 +2,7 @@ package io.cartwheel.resp.push;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.inspect.UsageView;
 import io.cartwheel.cluster.version.ByteReader;
@@ -66,9 +67,9 @@ public final class ClusterChannels {
    */
   private final Queue<Listing> listings = new ArrayDeque<>();
 
-  public ClusterChannels(PushRouter router, UsageView cluster, EventLoop loop) {
+  public ClusterChannels(PushRouter router, UsageView cluster, EventLoop loop, Clock clock) {
     this.loop = loop;
-    this.holds = new ChannelHolds(loop);
+    this.holds = new ChannelHolds(loop, clock);
     this.router = router;
     this.own = router.channels();
     this.cluster = cluster;

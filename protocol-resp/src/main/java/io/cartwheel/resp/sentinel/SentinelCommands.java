@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -61,7 +62,8 @@ final class SentinelCommands {
   }
 
   List<CommandSpec> specs(CommandTable table) {
-    List<CommandSpec> plain = new ArrayList<>(ConnectionCommands.specs(table));
+    List<CommandSpec> plain =
+        new ArrayList<>(ConnectionCommands.specs(table, TimeUnit.MILLISECONDS::toMicros));
     plain.addAll(PubSubCommands.specs());
     List<CommandSpec> all = new ArrayList<>(shared(plain.stream()));
     all.add(

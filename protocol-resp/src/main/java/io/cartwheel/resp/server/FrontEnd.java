@@ -113,7 +113,7 @@ public final class FrontEnd {
             new SentinelRole(),
             new Monitors(backend.clock()),
             router,
-            new ClusterChannels(router, backend.ring().usage(), loops.get(0)),
+            new ClusterChannels(router, backend.ring().usage(), loops.get(0), backend.clock()),
             census,
             scripts,
             new FunctionStore(backend.system()),

@@ -154,10 +154,11 @@ final class SessionRegistry implements Clients {
             .map(Session::holder)
             .toList();
     List<Holder> victims = crowds.choose(budget.workBytes(), holders);
+    boolean isCrowd = victims.size() > 1;
     if (victims.isEmpty() && isStalled) {
       victims = eviction.choose(budget.lackingBytes(), holders);
     }
-    if (victims.stream().filter(Holder::isMidRequest).count() > 1) {
+    if (isCrowd || victims.stream().filter(Holder::isMidRequest).count() > 1) {
       budget.preferNewest();
     }
     victims.stream()

@@ -311,7 +311,7 @@ public final class Console implements Services {
 
   @Override
   public ClusterChannels clusterChannels() {
-    return new ClusterChannels(switchboard(), ring().usage(), flushTime.newLoop());
+    return new ClusterChannels(switchboard(), ring().usage(), flushTime.newLoop(), clock);
   }
 
   @Override

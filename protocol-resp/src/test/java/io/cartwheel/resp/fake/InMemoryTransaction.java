@@ -132,7 +132,7 @@ final class InMemoryTransaction<R> implements TransactionRun<R> {
   }
 
   @Override
-  public boolean mayContinuePipeline() {
+  public boolean tryBeginCommand(long arrivalMicros) {
     return true;
   }
 

@@ -27,6 +27,11 @@ class RedisOrderTest extends MessageFixture {
       "EVAL \"redis.call('INCR', 'hot') for _ = 1, %d do redis.call('EXISTS', 'hot') end\" 0"
           .formatted(3 * SimulatedThreads.COMMANDS_PER_SECOND);
 
+  private static final String PUBLISHING_SCRIPT =
+      SLOW_SCRIPT
+          .replace("end\"", "end return n\"")
+          .replace("redis.call('INCR', 'hot')", "local n = redis.call('PUBLISH', 'mail', 'hi')");
+
   /** Runs the workload at two gateways, and at the members. */
   private Simulation.Report run(int database, Function<Simulation, Workload> create) {
     prepare(4);
@@ -83,7 +88,70 @@ class RedisOrderTest extends MessageFixture {
     long millis = millisOf(() -> writer.expect("RPUSH jobs a", ":1").expect("DEL jobs", ":1"));
 
     assertTrue(
-        millis >= WakeUp.MAX_WAIT_MILLIS && millis < WakeUp.MAX_WAIT_MILLIS + 20, millis + " ms");
+        millis >= WakeUp.MAX_SILENCE_MILLIS && millis < WakeUp.MAX_SILENCE_MILLIS + 20,
+        millis + " ms");
+  }
+
+  @Test
+  void crowdOfWaiters_isServedBeforeTheWritersNextCommand_thoughThatTakesLong() {
+    SimulatedNode gateway = startSteadyWithGateway(3);
+    InlineClient writer = at(gateway).expect("XGROUP CREATE jobs g $ MKSTREAM", "+OK");
+    List<InlineClient> workers =
+        IntStream.range(0, 40)
+            .mapToObj(i ->
+                at(gateway)
+                    .send("XREADGROUP GROUP g w%d COUNT 1 BLOCK 0 STREAMS jobs >".formatted(i)))
+            .toList();
+    pass(2_000);
+
+    long millis =
+        millisOf(() ->
+            writer.expect(
+                "EVAL \"for _ = 1, 40 do redis.call('XADD', KEYS[1], '*', 'f', 'v') end\" 1 jobs",
+                "$-1"));
+    writer.expect("DEL jobs", ":1");
+
+    assertTrue(millis > WakeUp.MAX_SILENCE_MILLIS, millis + " ms");
+    for (InlineClient worker : workers) {
+      String reply = worker.reply();
+      assertTrue(reply.endsWith("$1 f $1 v"), reply + " after " + millis + " ms");
+    }
+  }
+
+  @Test
+  void workersThatBlockAgain_doNotHoldUpEachPushOfAPipeline() {
+    SimulatedNode gateway = startSteadyWithGateway(3);
+    for (int i = 0; i < 2; i++) {
+      at(gateway).send("BLPOP jobs 0\r\n".repeat(300).strip());
+    }
+    pass(100);
+    InlineClient writer = at(gateway).send("RPUSH jobs a\r\n".repeat(300) + "SET sent 1");
+    InlineClient observer = at(gateway);
+
+    long millis =
+        millisOf(() -> {
+          while (!observer.send("GET sent").reply().equals("$1 1")) {
+            pass(1);
+          }
+        });
+
+    // A round trip takes 2 ms, and a push that waits takes several.
+    assertTrue(millis < 300 && writer.hasReply(), millis + " ms");
+  }
+
+  @Test
+  void flush_deletesAStreamThatAnIdleConsumerPolls() {
+    SimulatedNode gateway = startSteadyWithGateway(3);
+    InlineClient consumer =
+        at(gateway).expect("XADD jobs 1 f v", "$3").expect("XGROUP CREATE jobs g $", "+OK");
+    delayScans(700);
+    InlineClient flusher = at(gateway).send("FLUSHDB");
+    pass(100);
+
+    consumer.expect("XREADGROUP GROUP g idle STREAMS jobs >", "*-1");
+
+    assertEquals("+OK", flusher.reply());
+    consumer.expect("EXISTS jobs", ":0");
   }
 
   @Test
@@ -108,8 +176,18 @@ class RedisOrderTest extends MessageFixture {
             .expect("HSET idle a 1 b 2", ":2")
             .expect("HSET busy a 1", ":1")
             .expect("HPEXPIRE idle 500 FIELDS 1 a", "*1 :1");
-    // The scans arrive late, but not the questions for the cutoff.
-    long endMillis = simulation.time.wallMillis() + 700;
+    delayScans(700);
+    InlineClient flusher = at(gateway(1)).send("FLUSHDB");
+    pass(600);
+    client.expect("HLEN idle", ":1").expect("HSET busy b 2", ":1");
+
+    assertEquals("+OK", flusher.reply());
+    client.expect("EXISTS idle", ":0").expect("HLEN busy", ":2");
+  }
+
+  /** The questions for the cutoff are not delayed. */
+  private void delayScans(long millis) {
+    long endMillis = simulation.time.wallMillis() + millis;
     simulation.network.setWeather((_, _, message, drawn) ->
         new VirtualNetwork.Passage(
             List.of(
@@ -117,13 +195,6 @@ class RedisOrderTest extends MessageFixture {
                     ? Math.max(drawn, 1_000_000 * (endMillis - simulation.time.wallMillis()))
                     : drawn),
             false));
-
-    InlineClient flusher = at(gateway(1)).send("FLUSHDB");
-    pass(600);
-    client.expect("HLEN idle", ":1").expect("HSET busy b 2", ":1");
-
-    assertEquals("+OK", flusher.reply());
-    client.expect("EXISTS idle", ":0").expect("HLEN busy", ":2");
   }
 
   private static boolean isScan(Message message) {
@@ -211,14 +282,7 @@ class RedisOrderTest extends MessageFixture {
   void subscriberThatAScriptHasCounted_getsItsMessageBeforeItLeaves(String leaving) {
     startWithSlowScripts();
     InlineClient user = subscribe(gateway(1), "mail");
-    InlineClient script =
-        at(gateway(0))
-            .send(
-                SLOW_SCRIPT
-                    .replace("end\"", "end return n\"")
-                    .replace(
-                        "redis.call('INCR', 'hot')",
-                        "local n = redis.call('PUBLISH', 'mail', 'hi')"));
+    InlineClient script = at(gateway(0)).send(PUBLISHING_SCRIPT);
     pass(100);
 
     user.send(leaving);
@@ -228,6 +292,24 @@ class RedisOrderTest extends MessageFixture {
     String received = user.reply();
     assertTrue(received.matches("\\*3 \\$7 message \\$4 mail \\$2 hi .+"), received);
     at(gateway(0)).expect("PUBSUB NUMSUB mail", "*2 $4 mail :0");
+  }
+
+  @Test
+  void resetBehindARead_waitsForTheScript_andAClosedConnectionStopsAtAWaitingSubscription() {
+    startWithSlowScripts();
+    InlineClient user = at(gateway(1)).expect("HELLO 3", "%").expect("SUBSCRIBE mail", ">3");
+    InlineClient script = at(gateway(0)).send(PUBLISHING_SCRIPT);
+    pass(100);
+
+    user.send("GET name\r\nRESET");
+    InlineClient old = at(member(0)).send("SUBSCRIBE mail\r\nUNSUBSCRIBE\r\nSET state running");
+    pass(1_000);
+    old.reset();
+
+    assertEquals(":1", script.reply());
+    pass(100);
+    assertEquals("_ >3 $7 message $4 mail $2 hi +RESET", user.reply());
+    user.expect("EXISTS state", ":0");
   }
 
   @Test

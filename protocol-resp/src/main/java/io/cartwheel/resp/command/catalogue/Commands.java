@@ -81,7 +81,7 @@ public final class Commands {
 
   private static List<CommandSpec> specs(CommandTable table, ScriptCommands scripts) {
     List<CommandSpec> all = new ArrayList<>();
-    all.addAll(ConnectionCommands.specs(table));
+    all.addAll(ConnectionCommands.specs(table, scripts::microsWithin));
     all.addAll(TransactionCommands.specs(table, ImportBatch::orElse, scripts::planAmongWrites));
     all.addAll(PubSubCommands.specs());
     all.addAll(scripts.specs());

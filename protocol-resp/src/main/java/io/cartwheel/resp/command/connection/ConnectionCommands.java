@@ -13,6 +13,7 @@ import io.cartwheel.resp.command.session.Client;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongUnaryOperator;
 
 /**
  * All commands on connections, and COMMAND; here PING, ECHO, QUIT, RESET, HELLO, SELECT, AUTH,
@@ -23,15 +24,14 @@ public final class ConnectionCommands {
   private static final String[] EARLY = {
     "noscript", "loading", "stale", "fast", "no_auth", "allow_busy"
   };
-  private static final long MICROS_PER_MILLI = 1000;
 
   private ConnectionCommands() {}
 
   /**
    * @param table the one that COMMAND describes
    */
-  public static List<CommandSpec> specs(CommandTable table) {
-    List<CommandSpec> all = new ArrayList<>(plain());
+  public static List<CommandSpec> specs(CommandTable table, LongUnaryOperator microsWithin) {
+    List<CommandSpec> all = new ArrayList<>(plain(microsWithin));
     all.addAll(reading());
     all.add(ClientCommands.spec());
     all.add(AclCommands.spec(table));
@@ -39,7 +39,7 @@ public final class ConnectionCommands {
     return all;
   }
 
-  private static List<CommandSpec> plain() {
+  private static List<CommandSpec> plain(LongUnaryOperator microsWithin) {
     return List.of(
         CommandSpec.command("ping", -1)
             .flags("fast")
@@ -63,7 +63,8 @@ public final class ConnectionCommands {
                 "Returns the time of this node.",
                 call ->
                     new Plan.Local(
-                        new Plan.TimedAnswer(call::nowMillis, ConnectionCommands::time))));
+                        new Plan.TimedAnswer(
+                            call::nowMillis, millis -> time(microsWithin.applyAsLong(millis))))));
   }
 
   private static List<CommandSpec> reading() {
@@ -146,8 +147,7 @@ public final class ConnectionCommands {
     return Reply.OK;
   }
 
-  private static Reply time(long nowMillis) {
-    long micros = nowMillis * MICROS_PER_MILLI;
+  private static Reply time(long micros) {
     return new Reply.Array(
         List.of(
             Reply.bulk(Long.toString(micros / 1_000_000)),

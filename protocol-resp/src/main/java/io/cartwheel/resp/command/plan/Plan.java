@@ -11,7 +11,6 @@ import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -407,14 +406,13 @@ public sealed interface Plan {
   interface ScriptRunner {
     /**
      * @param w as for a {@link Write}
-     * @param innerSteps null unless the steps are a batch of independent commands: then those steps
-     *     that are not the first of their command. A batch may end before any other step, and does
-     *     not wait for a blocked key
+     * @param batch null unless the steps are a batch of independent commands. That may end before
+     *     any command, and does not wait for a blocked key
      * @param done gets the {@code Sequence} of their results, or the result that has ended the
      *     transaction; on the connection's loop
      */
     ScriptRun run(
-        List<Write> steps, int w, @Nullable BitSet innerSteps, Consumer<UpdateResult> done);
+        List<Write> steps, int w, @Nullable CommandArrivals batch, Consumer<UpdateResult> done);
   }
 
   /** A transaction that a {@link ScriptRunner} has started. */

@@ -167,6 +167,7 @@ public final class PubSubCommands {
         .holds()
         .change(
             call.client().subscriptions().channelsOf(kind, names(call)),
+            call.client().caller(),
             call.client().blocking()::execute,
             change,
             done);

@@ -4,10 +4,10 @@ import io.cartwheel.cluster.request.ClusterBus.NodeRank;
 import java.util.function.Supplier;
 
 /**
- * The replies of {@code TIME} in a node's scripts. Instants are whole milliseconds, and all scripts
- * of a batch share one, but rate limiters use the reply as a unique name. So the nodes deal out
- * each millisecond's microseconds by their ranks, and a node gives each of its own once. Safe for
- * use by all threads.
+ * The replies of {@code TIME} at a node. Instants are whole milliseconds, and all scripts of a
+ * batch share one, but rate limiters use the reply as a unique name. So the nodes deal out each
+ * millisecond's microseconds by their ranks, and a node gives each of its own once. Safe for use by
+ * all threads.
  */
 final class DistinctMicros {
   private static final int MICROS_PER_MILLI = 1_000;

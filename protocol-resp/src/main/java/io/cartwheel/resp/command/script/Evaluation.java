@@ -65,8 +65,8 @@ final class Evaluation {
         isShort ? update.preferringDigest() : null,
         isShort || isShortTransaction,
         outcome -> update.ending(outcome, call),
-        (steps, w, innerSteps, done) ->
-            new ScriptTransaction(resources, call, steps, innerSteps).start(w, done));
+        (steps, w, batch, done) ->
+            new ScriptTransaction(resources, call, steps, batch).start(w, done));
   }
 
   private void start(Consumer<Reply> done) {

@@ -62,8 +62,10 @@ final class ScriptCounts {
             ? hold
             : call.services().clusterChannels().newHold(run.id() + "/" + number, run::isAborted);
     hold = held;
+    long askedNanos = threads.monotonicNanos();
     long count = threads.<Long>await(done -> held.count(kind, channels, done));
     if (count == CountHold.REFUSED) {
+      call.client().caller().onHeldUp(threads.monotonicNanos() - askedNanos);
       run.abort();
       throw new Halt(Failures.ABORTED.text());
     }

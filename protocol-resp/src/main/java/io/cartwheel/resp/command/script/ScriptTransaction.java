@@ -8,6 +8,7 @@ import io.cartwheel.cluster.request.ValueNeed;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.OrderedMessages;
+import io.cartwheel.resp.command.plan.CommandArrivals;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.update.ResultSizes;
@@ -18,7 +19,6 @@ import io.cartwheel.resp.lua.Meter;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.Tracker;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -49,7 +49,7 @@ final class ScriptTransaction implements Plan.ScriptRun {
   private final List<Plan.Write> steps;
 
   /** As in {@link Plan.ScriptRunner#run}. */
-  private final @Nullable BitSet innerSteps;
+  private final @Nullable CommandArrivals batch;
 
   private boolean hasRun;
 
@@ -73,8 +73,11 @@ final class ScriptTransaction implements Plan.ScriptRun {
 
   /** On the connection's loop. */
   ScriptTransaction(
-      ScriptResources resources, Call call, List<Plan.Write> steps, @Nullable BitSet innerSteps) {
-    this.innerSteps = innerSteps;
+      ScriptResources resources,
+      Call call,
+      List<Plan.Write> steps,
+      @Nullable CommandArrivals batch) {
+    this.batch = batch;
     this.resources = resources;
     this.call = call;
     this.thread = resources.threadPermits.newHandle();
@@ -98,7 +101,7 @@ final class ScriptTransaction implements Plan.ScriptRun {
             this::runOnThread,
             ValueNeed.UNKNOWN,
             thread,
-            innerSteps == null,
+            batch == null,
             resources.threads::start,
             call.client().caller(),
             isLikelyReadOnly());
@@ -231,8 +234,8 @@ final class ScriptTransaction implements Plan.ScriptRun {
     LateReads lateReads = new LateReads();
     work = 0;
     for (Plan.Write step : steps) {
-      if (innerSteps != null && !innerSteps.get(results.size())) {
-        if (work > MAX_BATCH_WORK || !run.mayContinuePipeline()) {
+      if (batch != null && batch.beginsCommand(results.size())) {
+        if (work > MAX_BATCH_WORK || batch.endsBefore(results.size(), run)) {
           break;
         }
         keys.beginBatchedCommand();

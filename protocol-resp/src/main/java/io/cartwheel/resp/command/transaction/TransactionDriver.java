@@ -8,6 +8,7 @@ import io.cartwheel.cluster.request.TransactionRun;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.plan.AtomicStep;
+import io.cartwheel.resp.command.plan.CommandArrivals;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.ResultSizes;
@@ -15,7 +16,7 @@ import io.cartwheel.resp.command.update.StepTimes;
 import io.cartwheel.resp.command.update.UpdateResult;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Executes {@link AtomicStep}s in one run of a transaction across slots. A step that lacks a lock
@@ -31,14 +32,14 @@ final class TransactionDriver {
    * @param whole all steps as one update, which learns the transaction's id
    * @param keys to which the steps' indices refer
    * @param maxResultBytes of all results together: short commands can have long ones
-   * @param beginsCommand whether a pipeline may end before the step with this index
+   * @param batch null unless the steps are a batch
    */
   record Body(
       CommandUpdate whole,
       List<Key> keys,
       List<AtomicStep> steps,
       long maxResultBytes,
-      IntPredicate beginsCommand,
+      @Nullable CommandArrivals batch,
       Clock clock)
       implements FixedBody<UpdateResult> {
     @Override
@@ -62,7 +63,7 @@ final class TransactionDriver {
   private final List<Key> keys;
   private final List<AtomicStep> steps;
   private final long maxResultBytes;
-  private final IntPredicate beginsCommand;
+  private final @Nullable CommandArrivals batch;
   private final StepTimes times;
   private final List<UpdateResult> results = new ArrayList<>();
 
@@ -73,14 +74,14 @@ final class TransactionDriver {
     this.keys = body.keys;
     this.steps = body.steps;
     this.maxResultBytes = body.maxResultBytes;
-    this.beginsCommand = body.beginsCommand;
+    this.batch = body.batch;
     this.times = new StepTimes(body.clock::monotonicNanos, steps.size());
   }
 
   /** Executes the remaining steps, and commits or rolls back. */
   private void proceed() {
     while (results.size() < steps.size()) {
-      if (beginsCommand.test(results.size()) && !run.mayContinuePipeline()) {
+      if (batch != null && batch.endsBefore(results.size(), run)) {
         break;
       }
       AtomicStep step = steps.get(results.size());

@@ -148,7 +148,13 @@ final class ConnectionBatch {
       // EXECs.
       builder.deferMessages();
     }
-    members.forEach(member -> parts.add(member.addTo(builder)));
+    long nowMicros = running.client.services().clock().wallMicros();
+    long nowNanos = scheduler.time.nanos();
+    for (BatchMember member : members) {
+      builder.beginCommand(
+          nowMicros - TimeUnit.NANOSECONDS.toMicros(nowNanos - member.call().arrivedNanos));
+      parts.add(member.addTo(builder));
+    }
     builder.execute(this::onCommitted, this::onFailed);
     admitScripts();
   }

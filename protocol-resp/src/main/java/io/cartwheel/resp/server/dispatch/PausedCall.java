@@ -55,6 +55,7 @@ public final class PausedCall {
     if (!isEarly
         && !awaitsScript
         && !awaitsHolds
+        && !mustUnsubscribe(next)
         && !isHeld(next)
         && !wouldOvertake(next)
         && !VersionGate.holds(next)
@@ -72,7 +73,7 @@ public final class PausedCall {
 
   /** QUIT and RESET take effect when they are read, but scripts may have counted the subscriber. */
   private void endSubscriptions(PendingCall next) {
-    if (client.isSubscribed() && order.size() == 0 && UNSUBSCRIBING.contains(next.name())) {
+    if (!awaitsHolds && order.size() == 0 && mustUnsubscribe(next)) {
       awaitsHolds = true;
       Subscriptions own = client.subscriptions();
       next.services()
@@ -80,6 +81,7 @@ public final class PausedCall {
           .holds()
           .change(
               own.channels(),
+              client.caller(),
               client::resume,
               () -> {
                 own.end();
@@ -87,6 +89,10 @@ public final class PausedCall {
               },
               _ -> awaitsHolds = false);
     }
+  }
+
+  private boolean mustUnsubscribe(PendingCall next) {
+    return client.isSubscribed() && UNSUBSCRIBING.contains(next.name());
   }
 
   /** Only a monitor can tell that a MULTI has overtaken earlier commands. */
@@ -131,9 +137,13 @@ public final class PausedCall {
       lookedNanos = now;
       return null;
     }
+    if (next != null) {
+      endSubscriptions(next);
+    }
     if (next == null
         || awaitsScript
         || awaitsHolds
+        || mustUnsubscribe(next)
         || wouldOvertake(next)
         || VersionGate.holds(next)
         || TimeGate.holds(next)) {

@@ -107,6 +107,8 @@ public final class PendingCall extends ParsedCommand implements Recipient, Clien
   final @Nullable Item item;
 
   private State state = State.WAITING;
+  long arrivedNanos;
+
   long begunNanos;
 
   /** About how many bytes the call moves through the cluster: its words, or the values it reads. */

@@ -120,6 +120,7 @@ public final class SessionIntake {
       return;
     }
     PendingCall call = next.spec().order() == Order.BLOCK ? withBlock(next) : next;
+    call.arrivedNanos = scheduler.time.nanos();
     observer.onArrived(call);
     commands.shedding().onArrived(call);
     if (call.isRead()) {

@@ -247,8 +247,9 @@ public final class ClientBudget implements ClientsMemory {
   }
 
   /**
-   * Serves the latest arrivals first (adaptive LIFO). Clients that have announced long words can
-   * only be found silent one memoryful at a time, and thousands more of them may be in the queue.
+   * Serves the latest arrivals first (adaptive LIFO). Clients that have announced long words, or
+   * asked for long replies, can only be found silent one memoryful at a time, and thousands more of
+   * them may be in the queue.
    */
   public synchronized void preferNewest() {
     List<Waiting> newestFirst =

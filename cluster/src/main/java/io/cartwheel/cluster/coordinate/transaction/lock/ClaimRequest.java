@@ -79,8 +79,13 @@ final class ClaimRequest extends LockRequest {
             && ports.holders.lend(asked.attempt().id(), claim.partition(), claim.key(), dot))) {
       fail(Status.CONFLICT);
     } else {
-      Status status = ports.shard.hasBlockedClients(claim.key()) ? Status.AWAITED : Status.HELD;
-      done.accept(this, new ClaimResult(status, digest), head);
+      long sinceMicros = ports.shard.awaitedSinceMicros(claim.key());
+      done.accept(
+          this,
+          sinceMicros == Long.MAX_VALUE
+              ? new ClaimResult(Status.HELD, digest)
+              : new ClaimResult(Status.AWAITED, digest, sinceMicros),
+          head);
     }
   }
 

@@ -156,10 +156,7 @@ final class Grant {
           false,
           reply ->
               shard.send(
-                  from,
-                  reply instanceof Granted granted && shard.hasBlockedClients(key)
-                      ? new GrantedAndAwaited(granted)
-                      : reply));
+                  from, reply instanceof Granted granted ? withBlockedClients(granted) : reply));
     }
   }
 
@@ -318,5 +315,10 @@ final class Grant {
       isClosed = true;
       unpin();
     }
+  }
+
+  private Message.Reply withBlockedClients(Granted granted) {
+    long sinceMicros = shard.awaitedSinceMicros(key);
+    return sinceMicros == Long.MAX_VALUE ? granted : new GrantedAndAwaited(granted, sinceMicros);
   }
 }

@@ -318,7 +318,7 @@ final class LockRound extends Operation {
       switch (result.status()) {
         case HELD -> onDigest(item, result.digest());
         case AWAITED -> {
-          item.key.onAwaitedAt(item.node);
+          item.key.onAwaitedAt(item.node, result.awaitedSinceMicros());
           onDigest(item, result.digest());
         }
         case WAITING -> onWaiting(item);

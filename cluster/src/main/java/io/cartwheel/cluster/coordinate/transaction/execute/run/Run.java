@@ -98,7 +98,7 @@ public final class Run<R> implements TransactionRun<R> {
     this.id = member.id(executor.ids());
     this.changesBefore = runner.changes();
     this.bytesBefore = workspace.usedBytes();
-    this.filledBefore = workspace.filled().size();
+    this.filledBefore = workspace.filled().beginRun();
   }
 
   /** On the attempt's loop, or on the thread of a body that blocks. */
@@ -234,8 +234,8 @@ public final class Run<R> implements TransactionRun<R> {
   }
 
   @Override
-  public boolean mayContinuePipeline() {
-    return workspace.filled().tryPass(filledBefore);
+  public boolean tryBeginCommand(long arrivalMicros) {
+    return workspace.filled().tryPass(filledBefore, arrivalMicros);
   }
 
   @Override

@@ -21,32 +21,49 @@ import org.jspecify.annotations.Nullable;
 public final class FilledKeys {
   private static final Supplier<@Nullable WakeUp> NOBODY = () -> null;
 
+  /** Nodes can disagree on cluster time by about this much. */
+  private static final long SKEW_MICROS = 10_000;
+
+  /**
+   * @param untilMicros only the clients count that have blocked by then
+   */
+  private record Filled(WorkspaceKey key, long untilMicros) {
+    boolean isAwaited() {
+      return key.awaitedSinceMicros() <= untilMicros;
+    }
+  }
+
   private final KeySources sources;
 
   /** In the order of the commands, and so with repeats. */
-  private final List<WorkspaceKey> keys = new ArrayList<>(0);
+  private final List<Filled> keys = new ArrayList<>(0);
 
   /** The keys past which a pipeline has gone on. */
   private final BitSet passed = new BitSet(0);
+
+  private long arrivalMicros;
 
   FilledKeys(KeySources sources) {
     this.sources = sources;
   }
 
   public void add(WorkspaceKey key) {
-    keys.add(key);
+    long nowMicros = sources.executor().shard().hybrid().expiry().wallMicros();
+    keys.add(new Filled(key, Math.min(arrivalMicros, nowMicros) + SKEW_MICROS));
   }
 
-  /** Where the keys of the next run begin. */
-  public int size() {
+  /** Returns where the keys of the new run begin. */
+  public int beginRun() {
+    arrivalMicros = Long.MAX_VALUE;
     return keys.size();
   }
 
   /** Whether the run whose keys begin there may go on with another command of its pipeline. */
-  public boolean tryPass(int from) {
+  public boolean tryPass(int from, long nextArrivalMicros) {
+    arrivalMicros = nextArrivalMicros;
     int unchecked = Math.max(from, passed.length());
     for (int k = unchecked; k < keys.size(); k++) {
-      if (keys.get(k).awaitedAt() != null) {
+      if (keys.get(k).isAwaited()) {
         return false;
       }
     }
@@ -57,8 +74,8 @@ public final class FilledKeys {
   /** A passed key whose blocked clients only the validation has shown; null if there is none. */
   public @Nullable Key passedInError() {
     for (int k = passed.nextSetBit(0); k >= 0; k = passed.nextSetBit(k + 1)) {
-      if (keys.get(k).awaitedAt() != null) {
-        return keys.get(k).key();
+      if (keys.get(k).isAwaited()) {
+        return keys.get(k).key.key();
       }
     }
     return null;
@@ -73,16 +90,18 @@ public final class FilledKeys {
     return from == to ? NOBODY : () -> wakeUpOf(keys.subList(from, to));
   }
 
-  private @Nullable WakeUp wakeUpOf(List<WorkspaceKey> filled) {
+  private @Nullable WakeUp wakeUpOf(List<Filled> filled) {
+    long untilMicros = 0;
     Map<Key, NodeName> lines = new LinkedHashMap<>(0);
-    for (WorkspaceKey key : filled) {
-      NodeName owner = key.awaitedAt();
-      if (owner != null) {
-        lines.put(key.key(), owner);
+    for (Filled one : filled) {
+      NodeName owner = one.key.awaitedAt();
+      if (owner != null && one.isAwaited()) {
+        lines.put(one.key.key(), owner);
+        untilMicros = Math.max(untilMicros, one.untilMicros);
       }
     }
     return lines.isEmpty()
         ? null
-        : new ServedQuery(sources.executor().shard(), sources.attempt().id(), lines);
+        : new ServedQuery(sources.executor().shard(), sources.attempt().id(), lines, untilMicros);
   }
 }

@@ -29,6 +29,7 @@ final class ServedQuery implements WakeUp, Calls.Answer {
   private final RequestShard shard;
   private final RequestId attemptId;
   private final Map<Key, NodeName> lines;
+  private final long untilMicros;
   private final Set<Long> calls = new LinkedHashSet<>();
 
   /** Several connections can share one write. */
@@ -37,7 +38,8 @@ final class ServedQuery implements WakeUp, Calls.Answer {
   private EventLoop.@Nullable Timer timer;
   private boolean isEnded;
 
-  ServedQuery(RequestShard shard, RequestId attemptId, Map<Key, NodeName> lines) {
+  ServedQuery(RequestShard shard, RequestId attemptId, Map<Key, NodeName> lines, long untilMicros) {
+    this.untilMicros = untilMicros;
     this.shard = shard;
     this.attemptId = attemptId;
     this.lines = lines;
@@ -68,7 +70,7 @@ final class ServedQuery implements WakeUp, Calls.Answer {
                 owner,
                 id ->
                     new EventMessages.AwaitServed(
-                        id, owners.partition(), owners.epoch(), key, attemptId),
+                        id, owners.partition(), owners.epoch(), key, attemptId, untilMicros),
                 this);
     if (call != 0) {
       calls.add(call);

@@ -84,6 +84,8 @@ public final class WorkspaceKey {
   /** The owner at which clients are blocked on the key; null unless a lock's reply has said so. */
   private @Nullable NodeName awaitedAt;
 
+  private long awaitedSinceMicros = Long.MAX_VALUE;
+
   /** Null unless the copy's value is read in parts. */
   private @Nullable FetchedBlocks blocks;
 
@@ -225,8 +227,14 @@ public final class WorkspaceKey {
     mayBeLocked = true;
   }
 
-  public void onAwaitedAt(NodeName owner) {
+  public void onAwaitedAt(NodeName owner, long sinceMicros) {
+    awaitedSinceMicros = Math.min(awaitedSinceMicros, sinceMicros);
     awaitedAt = awaitedAt == null || owner.equals(coordinator) ? owner : awaitedAt;
+  }
+
+  /** When its oldest blocked client arrived; the greatest time if it has none. */
+  long awaitedSinceMicros() {
+    return awaitedSinceMicros;
   }
 
   public @Nullable NodeName awaitedAt() {
