@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("faults")
 class OpenFileLimitTest {
   private static final int LIMIT = 512;
+  private static final int HTTP_PORT_OFFSET = 2_000;
 
   @TempDir Path directory;
 
@@ -58,6 +59,11 @@ class OpenFileLimitTest {
       }
 
       assertEquals("-ERR max number of clients reached\r\n", clients.get(2 * LIMIT - 1).read());
+      // With so few files, the HTTP port keeps fewer than its 64 connections.
+      for (int i = 0; i < 63; i++) {
+        clients.add(new RawClient(port + HTTP_PORT_OFFSET));
+      }
+      assertTrue(clients.get(2 * LIMIT).isClosedByServer());
       assertEquals("+OK", first.ask("SET", "k", "v"));
       assertEquals("+OK", first.ask("SAVE"));
       assertTrue(read(log).contains("maxclients is lowered from 10000 to"), read(log));

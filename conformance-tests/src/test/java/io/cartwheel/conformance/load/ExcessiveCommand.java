@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -32,6 +33,9 @@ record ExcessiveCommand(String limit, String error, Supplier<String[]> words) {
   /** An array of 300,000 numbers. */
   static final String DOCUMENT_KEY = "document";
 
+  /** Holds {@link #largeObject}. */
+  static final String OBJECT_KEY = "object";
+
   private static final String STATE = "half of clients.max-memory";
 
   static Stream<ExcessiveCommand> all() {
@@ -55,7 +59,9 @@ record ExcessiveCommand(String limit, String error, Supplier<String[]> words) {
             "may expand to",
             () -> words("RESTORE", "k", 0, listOfCompressedItems())),
         of("RESTORE, elements", "4194304 elements", () -> words("RESTORE", "k", 0, longList())),
-        of("RESTORE, intset", "1048576 entries", () -> words("RESTORE", "k", 0, longIntset())));
+        of("RESTORE, intset", "1048576 entries", () -> words("RESTORE", "k", 0, longIntset())),
+        of("RESTORE, listpack", "1048576 entries", () -> words("RESTORE", "k", 0, longListpack())),
+        of("RESTORE, ziplist", "1048576 entries", () -> words("RESTORE", "k", 0, longZiplist())));
   }
 
   private static List<ExcessiveCommand> documents() {
@@ -83,6 +89,11 @@ record ExcessiveCommand(String limit, String error, Supplier<String[]> words) {
             "$[?" + "(".repeat(33) + "@" + ")".repeat(33) + "]"),
         path("JSON regular expression", "1024 characters", "$[?@=~'(a{100}){11}']"),
         of("JSON items", "selects more than", () -> words("JSON.RESP", DOCUMENT_KEY)),
+        of("JSON names", "selects more than", () -> words("JSON.OBJKEYS", OBJECT_KEY)),
+        of(
+            "JSON merged members",
+            "selects more than",
+            () -> words("JSON.MERGE", OBJECT_KEY, "$", largeObject())),
         of("JSON matches", "selects more than", () -> words("JSON.GET", DOCUMENT_KEY, "$[*]")),
         of(
             "JSON reply",
@@ -209,6 +220,12 @@ record ExcessiveCommand(String limit, String error, Supplier<String[]> words) {
         .toArray(String[]::new);
   }
 
+  static String largeObject() {
+    return IntStream.range(0, 270_000)
+        .mapToObj("\"%d\":0"::formatted)
+        .collect(Collectors.joining(",", "{", "}"));
+  }
+
   static List<String> numbered(String prefix, int count) {
     return IntStream.range(0, count).mapToObj(i -> prefix + i).toList();
   }
@@ -248,6 +265,29 @@ record ExcessiveCommand(String limit, String error, Supplier<String[]> words) {
     body.putInt(Integer.reverseBytes(Integer.BYTES)).putInt(Integer.reverseBytes(entries));
     IntStream.range(0, entries).forEach(i -> body.putInt(Integer.reverseBytes(i)));
     return sealed(body);
+  }
+
+  /** A set whose entries are all the small integer 1, with a header that gives no count. */
+  private static String longListpack() {
+    int entries = MIB + 1;
+    int bytes = 7 + 2 * entries;
+    ByteBuffer body = ByteBuffer.allocate(6 + bytes);
+    putLength(body.put((byte) 20), bytes).putInt(Integer.reverseBytes(bytes)).putShort((short) -1);
+    IntStream.range(0, entries).forEach(_ -> body.put((byte) 1).put((byte) 1));
+    return sealed(body.put((byte) 0xff));
+  }
+
+  /** A list of the same kind. Each entry begins with the length of the one before. */
+  private static String longZiplist() {
+    int entries = MIB + 1;
+    int bytes = 11 + 2 * entries;
+    ByteBuffer body = ByteBuffer.allocate(6 + bytes);
+    putLength(body.put((byte) 10), bytes)
+        .putInt(Integer.reverseBytes(bytes))
+        .putInt(Integer.reverseBytes(bytes - 3))
+        .putShort((short) -1);
+    IntStream.range(0, entries).forEach(i -> body.put((byte) (i == 0 ? 0 : 2)).put((byte) 0xf2));
+    return sealed(body.put((byte) 0xff));
   }
 
   private static ByteBuffer putLength(ByteBuffer body, int length) {

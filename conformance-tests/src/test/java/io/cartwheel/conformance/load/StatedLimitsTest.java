@@ -49,6 +49,9 @@ class StatedLimitsTest extends LimitsFixture {
     assertEquals(":1", gateway.ask("HSET", ExcessiveCommand.LONG_FIELD_KEY, field, "v"));
     assertEquals("+OK", gateway.ask("SET", ExcessiveCommand.TEXT_KEY, "t".repeat(3_000)));
     assertEquals("+OK", gateway.ask("JSON.SET", ExcessiveCommand.DOCUMENT_KEY, "$", numbers));
+    assertEquals(
+        "+OK",
+        gateway.ask("JSON.SET", ExcessiveCommand.OBJECT_KEY, "$", ExcessiveCommand.largeObject()));
   }
 
   static Stream<ExcessiveCommand> commands() {
