@@ -6,7 +6,7 @@ import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import java.util.List;
-import java.util.SortedSet;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.NullMarked;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 record LeftOutSubscribers(List<NodeName> nodes, @Nullable List<byte[]> channels) {
   /** Tells the members, and runs the task when they know. */
   void report(Shard shard, long timeoutMillis, Runnable done) {
-    SortedSet<NodeName> told = new TreeSet<>(shard.health().reachable());
+    Set<NodeName> told = new TreeSet<>(shard.health().reachable());
     nodes.forEach(told::remove);
     told.add(shard.self());
     LongFunction<Message> question =
