@@ -205,8 +205,9 @@ class BlockedKeysTest extends StrictScenario {
   void scriptThatOnlyReadsAheadToABlockedKey_doesNotWait() {
     block("MSET", neighbour(9), "x");
     String prefix = "{" + key + "}:";
+    // An owner would find the keys in its memory, and guess none.
     String firstEight = "for i = 1, 8 do redis.call('INCR', '" + prefix + "' .. i) end return 1";
-    Call script = begin(c, "EVAL", firstEight, 0);
+    Call script = begin(otherWitness, "EVAL", firstEight, 0);
     simulation.time.advanceMillis(200);
     assertEquals(List.of("1"), script.texts());
   }
