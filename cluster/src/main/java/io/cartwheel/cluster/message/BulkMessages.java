@@ -65,6 +65,10 @@ public final class BulkMessages {
    * @param awaitedSinceMicros with {@link Status#AWAITED}, when the oldest of those clients arrived
    */
   public record ClaimResult(Status status, long digest, long awaitedSinceMicros) {
+    public ClaimResult {
+      awaitedSinceMicros = status == Status.AWAITED ? awaitedSinceMicros : 0;
+    }
+
     public ClaimResult(Status status, long digest) {
       this(status, digest, 0);
     }

@@ -344,7 +344,7 @@ class SessionSchedulerTest {
   }
 
   @Test
-  void whatAConnectionThatIsGoneHasLeft_neverBegins() throws Exception {
+  void whatAKilledConnectionHasLeft_neverBegins() throws Exception {
     TestServer server = server(2);
     List<RawClient> clients = clients(server, 3);
     clients.get(0).send("HOLD a\r\n");
@@ -353,8 +353,11 @@ class SessionSchedulerTest {
     server.awaitHeld(2);
     clients.get(2).send("HOLD c\r\n");
     awaitInput(server, 8 * 5 + 6);
-    clients.get(1).socket.setSoLinger(true, 0);
-    clients.get(1).close();
+    try (RawClient operator = server.client()) {
+      operator
+          .send("CLIENT KILL 127.0.0.1:" + clients.get(1).socket.getLocalPort() + "\r\n")
+          .expect("+OK\r\n");
+    }
     TestServer.await(() -> server.server.services().clients().count() == 5);
     assertEquals(List.of("hold a", "hold k"), server.held());
     server.answer(1, "1");
