@@ -34,7 +34,10 @@ public interface ClusterBus {
   /** Replaces a count of clients if this node was already cut off, and has published nothing. */
   int REFUSED = -2;
 
-  /** A node's place, from 0, among so many members and gateways. */
+  /**
+   * A node's place, from 0, among so many places, which are at least as many as the members and
+   * gateways.
+   */
   record NodeRank(int index, int nodes) {}
 
   /** This node's place, which no other has unless a node has just come or gone. */

@@ -121,7 +121,7 @@ public final class ClusterChannels {
    * @param id which no other run has
    */
   public CountHold newHold(String id, BooleanSupplier isAborted) {
-    return new CountHold(this, loop, id, isAborted);
+    return new CountHold(this, loop, id, isAborted).start();
   }
 
   /** Gives the sum of the channels' subscribers, or {@link CountHold#REFUSED}. */

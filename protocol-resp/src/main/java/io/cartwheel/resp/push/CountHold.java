@@ -41,7 +41,12 @@ public final class CountHold {
     this.loop = loop;
     this.id = id;
     this.isAborted = isAborted;
+  }
+
+  /** Renews the hold until it is released. */
+  CountHold start() {
     loop.execute(this::renewLater);
+    return this;
   }
 
   /**

@@ -23,6 +23,8 @@ final class LinkReports {
   private static final int FIRST_REPEAT_MILLIS = 50;
   private static final int MAX_REPEAT_MILLIS = 400;
 
+  private static final int RANK_STEP = 8;
+
   private record Content(List<NodeName> peers, int rank, int nodes) {}
 
   private record Sent(Content content, RepeatedCall call) {}
@@ -54,8 +56,15 @@ final class LinkReports {
           members.contains(peer)
               ? new Content(all, 0, 0)
               : new Content(
-                  members, Math.max(0, Collections.binarySearch(ranked, peer)), ranked.size()));
+                  members,
+                  Math.max(0, Collections.binarySearch(ranked, peer)),
+                  placesFor(ranked.size())));
     }
+  }
+
+  /** Rounds up, so that not every node that comes or goes causes a report to each gateway. */
+  static int placesFor(int nodes) {
+    return Math.ceilDiv(nodes, RANK_STEP) * RANK_STEP;
   }
 
   private void report(NodeName to, Content content) {

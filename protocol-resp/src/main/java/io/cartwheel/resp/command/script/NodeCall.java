@@ -86,7 +86,11 @@ record NodeCall(
 
   @Override
   public void onCollected(long bytes, Runnable proceed, Consumer<Reply> refuse) {
-    scans.onCollected(bytes);
-    proceed.run();
+    Reply refusal = scans.onCollected(bytes);
+    if (refusal == null) {
+      proceed.run();
+    } else {
+      refuse.accept(refusal);
+    }
   }
 }

@@ -4,8 +4,10 @@ import io.cartwheel.cluster.request.Coordinator.ScanPage;
 import io.cartwheel.cluster.request.Coordinator.ScanRequest;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.resp.command.Call;
+import io.cartwheel.resp.protocol.Reply;
 import java.util.SplittableRandom;
 import java.util.function.LongConsumer;
+import java.util.function.LongFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +25,7 @@ final class ScriptScans {
   private final ScriptThreads threads;
   private final long limitBytes;
   private final LongConsumer reserve;
+  private final LongFunction<@Nullable Reply> refusals;
   private final RandomGenerator random;
 
   private @Nullable ScanCache cache;
@@ -32,8 +35,15 @@ final class ScriptScans {
   /**
    * @param call the client's
    * @param reserve takes all the bytes that the script holds, and ends it beyond {@code limitBytes}
+   * @param refusals as {@link #onCollected}, by the size of the reply
    */
-  ScriptScans(Call call, ScriptThreads threads, long limitBytes, LongConsumer reserve) {
+  ScriptScans(
+      Call call,
+      ScriptThreads threads,
+      long limitBytes,
+      LongConsumer reserve,
+      LongFunction<@Nullable Reply> refusals) {
+    this.refusals = refusals;
     this.call = call;
     this.threads = threads;
     this.limitBytes = limitBytes;
@@ -58,9 +68,11 @@ final class ScriptScans {
     return random;
   }
 
-  void onCollected(long bytes) {
+  /** Returns the command's error if its reply has become too long for the client. */
+  @Nullable Reply onCollected(long bytes) {
     replyBytes += bytes;
     updateReservation();
+    return refusals.apply(replyBytes);
   }
 
   /** The reply becomes Lua values, and counts with those. */

@@ -14,6 +14,7 @@ import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.update.ResultSizes;
 import io.cartwheel.resp.command.update.StepTimes;
 import io.cartwheel.resp.command.update.UpdateResult;
+import io.cartwheel.resp.command.walk.KeyCollector;
 import io.cartwheel.resp.lua.Halt;
 import io.cartwheel.resp.lua.Meter;
 import io.cartwheel.resp.protocol.Reply;
@@ -23,6 +24,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -243,8 +245,7 @@ final class ScriptTransaction implements Plan.ScriptRun {
       UpdateResult result =
           switch (step.update()) {
             case ScriptUpdate script -> runScript(script, results.size(), run, keys, sizes.bytes());
-            case WalkUpdate walk ->
-                new UpdateResult.Done(keys.walk(walk, newScans(run, sizes.bytes())));
+            case WalkUpdate walk -> runWalk(walk, run, keys, sizes.bytes());
             default -> keys.execute(step.keys(), step.update().after(results));
           };
       if (result instanceof UpdateResult.Aborted) {
@@ -267,9 +268,25 @@ final class ScriptTransaction implements Plan.ScriptRun {
     return new UpdateResult.Sequence(results, times);
   }
 
-  private ScriptScans newScans(TransactionRun<UpdateResult> run, long heldBytes) {
+  /** Unlike a script's, these replies go to the client, and share the limit of one. */
+  private UpdateResult runWalk(
+      WalkUpdate walk, TransactionRun<UpdateResult> run, TransactionKeys keys, long heldBytes) {
+    long memoryBytes = call.services().config().clientsMaxMemoryBytes();
+    return new UpdateResult.Done(
+        keys.walk(
+            walk,
+            newScans(
+                run, heldBytes, bytes -> KeyCollector.refusalOf(heldBytes + bytes, memoryBytes))));
+  }
+
+  private ScriptScans newScans(
+      TransactionRun<UpdateResult> run, long heldBytes, LongFunction<@Nullable Reply> refusals) {
     return new ScriptScans(
-        call, resources.threads, limitBytes - heldBytes, bytes -> reserve(run, heldBytes + bytes));
+        call,
+        resources.threads,
+        limitBytes - heldBytes,
+        bytes -> reserve(run, heldBytes + bytes),
+        refusals);
   }
 
   private void reserve(TransactionRun<UpdateResult> run, long bytes) {
@@ -289,7 +306,7 @@ final class ScriptTransaction implements Plan.ScriptRun {
       TransactionKeys keys,
       long heldBytes) {
     LongScripts.Run killable = new LongScripts.Run(script.call(), call.nowMillis());
-    ScriptScans scans = newScans(run, heldBytes);
+    ScriptScans scans = newScans(run, heldBytes, _ -> null);
     ScriptSupervisor supervisor =
         new ScriptSupervisor(
             resources,

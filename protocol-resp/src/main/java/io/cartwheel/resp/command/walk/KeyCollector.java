@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Collects the names of keys for a reply, within the memory of the client or the script. */
 @NullMarked
@@ -29,6 +30,18 @@ public final class KeyCollector {
     this.memory = memory;
     this.wanted = wanted;
     this.onRefused = onRefused;
+  }
+
+  /** The error of a reply of this size, or null if it may be collected. */
+  public static @Nullable Reply refusalOf(long bytes, long clientsMaxMemoryBytes) {
+    // A quarter is left, so that the longest reply does not stop the other clients.
+    long maxBytes = clientsMaxMemoryBytes / 4 * 3;
+    return bytes <= maxBytes
+        ? null
+        : Reply.err(
+            "the reply exceeds three quarters of clients.max-memory ("
+                + maxBytes
+                + " bytes); read the keys in smaller pages with SCAN");
   }
 
   /** Adds the wanted keys, and runs {@code proceed} once there is memory for more. */

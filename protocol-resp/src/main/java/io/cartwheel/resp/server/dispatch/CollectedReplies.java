@@ -1,5 +1,6 @@
 package io.cartwheel.resp.server.dispatch;
 
+import io.cartwheel.resp.command.walk.KeyCollector;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.server.flow.ClientBudget;
 import io.cartwheel.resp.server.flow.SessionBudget;
@@ -45,16 +46,15 @@ final class CollectedReplies {
   void onGrown(PendingCall command, long bytes, Runnable proceed, Consumer<Reply> refuse) {
     // An EXEC with a command on all keys runs alone, and its commands share its one reply.
     PendingCall call = command.state().isRunning() ? command : replies.runningExec();
-    // A quarter is left, so that the longest reply does not stop the other clients.
-    long maxBytes = connection.services().config().clientsMaxMemoryBytes() / 4 * 3;
     if (call == null || isDropped) {
       refuse.accept(CLIENT_GONE);
-    } else if (call.budgetBytes + bytes > maxBytes) {
-      refuse.accept(
-          Reply.err(
-              "the reply exceeds three quarters of clients.max-memory ("
-                  + maxBytes
-                  + " bytes); read the keys in smaller pages with SCAN"));
+      return;
+    }
+    Reply refusal =
+        KeyCollector.refusalOf(
+            call.budgetBytes + bytes, connection.services().config().clientsMaxMemoryBytes());
+    if (refusal != null) {
+      refuse.accept(refusal);
     } else {
       call.budgetBytes += bytes;
       budget.onCollected(bytes);
