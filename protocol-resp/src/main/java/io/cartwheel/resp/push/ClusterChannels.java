@@ -121,11 +121,10 @@ public final class ClusterChannels {
    * @param id which no other run has
    */
   public CountHold newHold(String id, BooleanSupplier isAborted) {
-    return new CountHold(this, loop, id, isAborted).start();
+    return new CountHold(this::askForHold, loop, id, isAborted).start();
   }
 
-  /** Gives the sum of the channels' subscribers, or {@link CountHold#REFUSED}. */
-  void askForHold(
+  private void askForHold(
       CountHold.Action action,
       String id,
       Channels.Kind kind,

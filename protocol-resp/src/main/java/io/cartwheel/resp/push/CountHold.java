@@ -30,13 +30,21 @@ public final class CountHold {
     static final List<Action> ALL = List.of(HOLD, HOLD_ALL, RENEW, RELEASE);
   }
 
-  private final ClusterChannels cluster;
+  /** All members and gateways. */
+  @FunctionalInterface
+  interface Nodes {
+    /** Gives the sum of the channels' subscribers, or {@link #REFUSED}. */
+    void askForHold(
+        Action action, String id, Channels.Kind kind, List<String> channels, Consumer<Long> done);
+  }
+
+  private final Nodes cluster;
   private final EventLoop loop;
   private final String id;
   private final BooleanSupplier isAborted;
   private final AtomicBoolean isReleased = new AtomicBoolean();
 
-  CountHold(ClusterChannels cluster, EventLoop loop, String id, BooleanSupplier isAborted) {
+  CountHold(Nodes cluster, EventLoop loop, String id, BooleanSupplier isAborted) {
     this.cluster = cluster;
     this.loop = loop;
     this.id = id;

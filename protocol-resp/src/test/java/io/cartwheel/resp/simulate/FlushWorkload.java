@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
  * a client has seen a flush delete something, that flush leaves all later writes alone.
  */
 final class FlushWorkload implements Workload {
-  static final int DATABASE = 5;
+  static final int DATABASE = 9;
 
   private static final int KEYS = 12;
 

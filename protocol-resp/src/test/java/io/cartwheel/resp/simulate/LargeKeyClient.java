@@ -2,6 +2,9 @@ package io.cartwheel.resp.simulate;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.cartwheel.cluster.ring.Consistency;
+import io.cartwheel.cluster.ring.Key;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -82,9 +85,16 @@ final class LargeKeyClient {
   private @Nullable AdmittedRefusal admission(LargeKey key) {
     return switch (key.kind()) {
       case ATOMIC_TRIM -> site.sites.size() > 1 ? AdmittedRefusal.TRIM_AT_LINKED_SITES : null;
-      case LONE_TRIM -> site.isLinearizable() ? AdmittedRefusal.PARTS_OF_A_LINEARIZABLE_KEY : null;
+      case LONE_TRIM -> isLinearizable(key) ? AdmittedRefusal.PARTS_OF_A_LINEARIZABLE_KEY : null;
       case DELETE, FLUSH, OTHER -> null;
     };
+  }
+
+  /** The operator may have raised the level since the start. */
+  private boolean isLinearizable(LargeKey key) {
+    Key name = new Key(DATABASE, key.read().get(1).getBytes(StandardCharsets.UTF_8));
+    return healthy.getFirst().process().node().coordinator().keyspaceOf(name).consistency()
+        == Consistency.LINEARIZABLE;
   }
 
   private Call attempt(SimulatedNode node, LargeKey key) {

@@ -12,7 +12,7 @@ import java.util.Map;
  * number of keys.
  */
 final class SeatWorkload implements Workload {
-  static final int DATABASE = 6;
+  static final int DATABASE = 10;
 
   private static final String TAKE =
       """

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class OrderedRead implements Caller {
-  final PendingCall call;
+  final Ticket call;
   private final Caller session;
 
   long begunAt;
@@ -41,7 +41,7 @@ final class OrderedRead implements Caller {
   private int reports;
   private int unchangedReports;
 
-  OrderedRead(PendingCall call, Caller session) {
+  OrderedRead(Ticket call, Caller session) {
     this.call = call;
     this.session = session;
   }
@@ -92,8 +92,8 @@ final class OrderedRead implements Caller {
   }
 
   /** An error that shows nothing of the key is right at any moment. */
-  boolean hasFailed() {
-    return versions != null && reports == 0 && call.reply instanceof Reply.Error;
+  boolean hasFailed(@Nullable Reply reply) {
+    return versions != null && reports == 0 && reply instanceof Reply.Error;
   }
 
   /** Whether only another run can give a reply for a later moment. */

@@ -64,7 +64,7 @@ final class ReadOrder {
   boolean begin(OrderedRead read) {
     OrderedRead first = reads.element();
     OrderedRead previous = read.call.previous instanceof PendingCall call ? call.read : null;
-    boolean mayQueue = read.begunAt == 0 && read.call.isPipelined();
+    boolean mayQueue = read.begunAt == 0 && callOf(read).isPipelined();
     read.isQueued =
         mayQueue
             && (read == first
@@ -82,7 +82,7 @@ final class ReadOrder {
   boolean isInOrder(OrderedRead read) {
     return read == reads.peek()
         && (read.validAt >= floor
-            || read.hasFailed()
+            || read.hasFailed(callOf(read).reply)
             || (last != null
                 && (read.hasVersionsOf(last)
                     || (read.isQueued && !read.isRepeated && last.isQueued && !last.isRepeated))));
@@ -104,7 +104,7 @@ final class ReadOrder {
 
   /** Forgets the reads that will never begin. */
   void dropUnbegun() {
-    reads.removeIf(read -> read.call.isToBegin());
+    reads.removeIf(read -> callOf(read).isToBegin());
     advance();
   }
 
@@ -116,16 +116,20 @@ final class ReadOrder {
         floor = Math.max(floor, read.validFrom());
         last = reads.isEmpty() ? null : read;
         window = Math.min(MAX_WINDOW, window + 1);
-        host.confirm(read.call);
+        host.confirm(callOf(read));
       } else if (read.needsRepetition()) {
         read.endedAt = 0;
         window = Math.max(1, window / 2);
-        host.repeat(read.call);
+        host.repeat(callOf(read));
       } else {
         break;
       }
     }
     validateAhead();
+  }
+
+  private static PendingCall callOf(OrderedRead read) {
+    return (PendingCall) read.call;
   }
 
   private static boolean isIdle(OrderedRead read) {
