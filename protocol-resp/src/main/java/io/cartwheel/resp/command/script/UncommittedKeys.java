@@ -79,7 +79,7 @@ final class UncommittedKeys {
     return new ScanPage(keys, page.next());
   }
 
-  /** By how many keys the commit would make a database grow. */
+  /** The change in a database's number of keys that the commit would cause. */
   long growthOf(int database) {
     return written.stream()
         .filter(key -> key.database() == database)

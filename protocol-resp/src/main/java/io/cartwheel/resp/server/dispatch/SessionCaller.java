@@ -29,12 +29,12 @@ public final class SessionCaller implements Caller {
   private volatile boolean isAbandoned;
   private boolean isClosed;
 
-  /** For how long the oldest command has been held up; changed under this object's monitor. */
+  /** The oldest command's wait for other clients; changed under this object's monitor. */
   private volatile long heldUpNanos;
 
   private long reportedNanos;
 
-  /** What the writes have woken whose replies have yet to be held; likewise. */
+  /** The wake-ups that no reply waits for yet; changed under the same monitor. */
   private volatile List<WakeUp> wakeUps = List.of();
 
   /**
