@@ -243,6 +243,7 @@ public interface Coordinator {
    * @param prefix keys without it may be left out, and count towards the limit all the same
    * @param names null, or accepts the keys that are wanted, by their names. Only those then count
    *     towards the limit, and the page goes on until it has enough or has spent its budget
+   * @param holdsLocks whether a transaction waits for the page, and keeps its locks meanwhile
    */
   @SuppressWarnings("ArrayRecordComponent")
   record ScanRequest(
@@ -257,7 +258,8 @@ public interface Coordinator {
       Predicate<Reading> filter,
       boolean includesHidden,
       byte[] prefix,
-      @Nullable Predicate<byte[]> names) {
+      @Nullable Predicate<byte[]> names,
+      boolean holdsLocks) {
     /** A prefix travels with the request for each partition, so a longer one is cut. */
     private static final int MAX_PREFIX_BYTES = 256;
 
@@ -282,7 +284,8 @@ public interface Coordinator {
           key -> true,
           false,
           new byte[0],
-          null);
+          null,
+          false);
     }
 
     /** The same request from another position on. */
@@ -304,7 +307,8 @@ public interface Coordinator {
           filter,
           includesHidden,
           prefix,
-          names);
+          names,
+          holdsLocks);
     }
 
     /** The same request with {@link #includesHidden}. */
@@ -321,7 +325,8 @@ public interface Coordinator {
           filter,
           true,
           prefix,
-          names);
+          names,
+          holdsLocks);
     }
 
     /** The same request for the keys that these {@link #types} and this {@link #filter} accept. */
@@ -338,7 +343,26 @@ public interface Coordinator {
           wanted,
           includesHidden,
           prefix,
-          names);
+          names,
+          holdsLocks);
+    }
+
+    /** The same request with {@link #holdsLocks}. */
+    public ScanRequest underLocks() {
+      return new ScanRequest(
+          database,
+          from,
+          to,
+          limit,
+          granularityBits,
+          misses,
+          partitions,
+          types,
+          filter,
+          includesHidden,
+          prefix,
+          names,
+          true);
     }
 
     /** The same request with a {@link #prefix}. */
@@ -356,7 +380,8 @@ public interface Coordinator {
           filter,
           includesHidden,
           cut,
-          names);
+          names,
+          holdsLocks);
     }
 
     /** The same request with other {@link #names}. */
@@ -373,7 +398,8 @@ public interface Coordinator {
           filter,
           includesHidden,
           prefix,
-          wanted);
+          wanted,
+          holdsLocks);
     }
   }
 

@@ -128,7 +128,8 @@ public final class PartlyFailing implements Coordinator {
             request.filter(),
             request.includesHidden(),
             request.prefix(),
-            request.names()),
+            request.names(),
+            request.holdsLocks()),
         done);
   }
 

@@ -218,6 +218,7 @@ final class CombinedRun {
           switch (first.random.nextInt(4)) {
             case 0 -> new InDatabase(first.any(databases), ReadOrderWorkload::new);
             case 1 -> new InDatabase(first.any(databases), ServedWorkload::new);
+            case 2 -> new InDatabase(SeatWorkload.DATABASE, SeatWorkload::new);
             default -> new InDatabase(FlushWorkload.DATABASE, FlushWorkload::new);
           });
     }

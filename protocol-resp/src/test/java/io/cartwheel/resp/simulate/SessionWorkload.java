@@ -190,7 +190,7 @@ final class SessionWorkload implements Workload {
               && !(evicts && key.startsWith(CACHE));
       if (isThere && (write.call.isRefused() || (hasExpired && (isLast || !mayLackExpiry(read))))) {
         throw new AssertionError(read.call + " sees a refused or expired value: " + this);
-      } else if ((isThere ? isDeleted : mustBeThere) && !mayBeStale(read)) {
+      } else if ((isThere ? isDeleted && !mayOutliveDelete() : mustBeThere) && !mayBeStale(read)) {
         throw new AssertionError(read.call + " is stale: " + this);
       }
     }
@@ -216,10 +216,27 @@ final class SessionWorkload implements Workload {
                       Excuse.PARTIAL_ARRIVAL));
     }
 
+    /** A retried write's first attempt can return with its coordinator, as a sibling of the DEL. */
+    private boolean mayOutliveDelete() {
+      return write.site.excusesAt(
+          level(),
+          List.of(write.call),
+          write.call.beganNanos,
+          write.call.endedNanos,
+          Excuse.SIBLINGS);
+    }
+
+    private Consistency level() {
+      return key.startsWith(TOKENS) ? simulation.level() : Consistency.EVENTUAL;
+    }
+
     private boolean mayBeStale(Sent read) {
-      Consistency level = key.startsWith(TOKENS) ? simulation.level() : Consistency.EVENTUAL;
       return read.site.excusesAt(
-          level, List.of(read.call), read.call.beganNanos, read.call.endedNanos, Excuse.FALLBACKS);
+          level(),
+          List.of(read.call),
+          read.call.beganNanos,
+          read.call.endedNanos,
+          Excuse.FALLBACKS);
     }
 
     @Override

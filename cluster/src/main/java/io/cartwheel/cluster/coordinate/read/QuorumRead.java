@@ -325,6 +325,13 @@ public abstract class QuorumRead extends Operation implements Calls.TimedAnswer 
             all, i -> (abstentions & 1 << i) == 0 && shard.time().isBusy(all.get(i)));
   }
 
+  /** Whether the quorum cannot be met without an owner that abstains. */
+  protected final boolean needsAbstainer() {
+    List<NodeName> all = owners.committed();
+    return !plan.quorum.isMetBy(
+        all, i -> (abstentions & 1 << i) == 0 || tracker.hasAnswered(all.get(i)));
+  }
+
   protected final void finish(End end) {
     if (!isEnded()) {
       end();

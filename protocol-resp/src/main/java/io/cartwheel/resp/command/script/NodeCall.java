@@ -43,11 +43,11 @@ record NodeCall(
 
   @Override
   public void scan(ScanRequest request, Consumer<Result<ScanPage>> done) {
-    Result<ScanPage> page = scans.scan(request);
-    done.accept(
-        page.failure() != null
-            ? page
-            : new Result<>(uncommitted.layOver(request, page.value()), null));
+    done.accept(new Result<>(pageOf(request), null));
+  }
+
+  private ScanPage pageOf(ScanRequest request) {
+    return uncommitted.layOver(request, scans.scan(request));
   }
 
   @Override
@@ -62,26 +62,20 @@ record NodeCall(
   /** The coordinator would read its candidates, and so wait for the script's own locks. */
   @Override
   public void randomKey(ScanRequest request, Consumer<Result<byte @Nullable []>> done) {
-    Result<byte @Nullable []> key = keyAfter(scans.random().nextLong(), request);
-    done.accept(key.failure() == null && key.value() == null ? keyAfter(0, request) : key);
+    byte[] key = keyAfter(scans.random().nextLong(), request);
+    done.accept(new Result<>(key != null ? key : keyAfter(0, request), null));
   }
 
-  private Result<byte @Nullable []> keyAfter(long position, ScanRequest all) {
+  private byte @Nullable [] keyAfter(long position, ScanRequest all) {
     long from = position;
     do {
-      ScanRequest request = all.startingAt(from, RANDOM_PAGE_KEYS);
-      Result<ScanPage> stored = scans.scan(request);
-      if (stored.failure() != null) {
-        return new Result<>(null, stored.failure());
-      }
-      ScanPage page = uncommitted.layOver(request, stored.value());
+      ScanPage page = pageOf(all.startingAt(from, RANDOM_PAGE_KEYS));
       if (!page.keys().isEmpty()) {
-        return new Result<>(
-            page.keys().get(scans.random().nextInt(page.keys().size())).bytes(), null);
+        return page.keys().get(scans.random().nextInt(page.keys().size())).bytes();
       }
       from = page.next();
     } while (from != 0);
-    return new Result<>(null, null);
+    return null;
   }
 
   @Override

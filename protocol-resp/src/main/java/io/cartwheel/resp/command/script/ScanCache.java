@@ -2,7 +2,6 @@ package io.cartwheel.resp.command.script;
 
 import io.cartwheel.cluster.request.Coordinator.ScanPage;
 import io.cartwheel.cluster.request.Coordinator.ScanRequest;
-import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.Key;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -24,7 +23,7 @@ final class ScanCache {
   private static final int MAX_READ_AHEAD_KEYS = 4_096;
   private static final int KEY_OVERHEAD_BYTES = 64;
 
-  private final Function<ScanRequest, Result<ScanPage>> cluster;
+  private final Function<ScanRequest, ScanPage> cluster;
 
   /** The request for the stretch's first page; null while there is no stretch. */
   private @Nullable ScanRequest stretch;
@@ -38,23 +37,19 @@ final class ScanCache {
   private long sizeBytes;
   private boolean mayWidenPrefix = true;
 
-  ScanCache(Function<ScanRequest, Result<ScanPage>> cluster) {
+  ScanCache(Function<ScanRequest, ScanPage> cluster) {
     this.cluster = cluster;
   }
 
   /** Reads at most one page from the cluster. The request's range must end with the ring. */
-  Result<ScanPage> scan(ScanRequest request) {
+  ScanPage scan(ScanRequest request) {
     ScanRequest first = stretchFor(request);
     if (!reachesEndOfRing && request.from() == nextPosition) {
       int limit = Math.max(request.limit(), readAheadKeys);
-      Result<ScanPage> page = cluster.apply(first.startingAt(nextPosition, limit));
-      if (page.failure() != null) {
-        return page;
-      }
+      append(cluster.apply(first.startingAt(nextPosition, limit)));
       readAheadKeys = Math.min(2 * limit, MAX_READ_AHEAD_KEYS);
-      append(page.value());
     }
-    return new Result<>(pageFor(request), null);
+    return pageFor(request);
   }
 
   long sizeBytes() {

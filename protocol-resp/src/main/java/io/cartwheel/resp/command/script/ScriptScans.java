@@ -2,10 +2,14 @@ package io.cartwheel.resp.command.script;
 
 import io.cartwheel.cluster.request.Coordinator.ScanPage;
 import io.cartwheel.cluster.request.Coordinator.ScanRequest;
+import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.resp.command.Call;
+import io.cartwheel.resp.command.plan.Failures;
+import io.cartwheel.resp.lua.Halt;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 import java.util.random.RandomGenerator;
@@ -51,17 +55,36 @@ final class ScriptScans {
     this.random = new SplittableRandom(threads.monotonicNanos());
   }
 
-  Result<ScanPage> scan(ScanRequest request) {
+  /**
+   * @throws Halt if the cluster fails; an ordinary error would commit the transaction's other
+   *     writes
+   */
+  ScanPage scan(ScanRequest request) {
     if (cache == null) {
-      cache = new ScanCache(page -> threads.await(done -> call.scan(page, done)));
+      cache =
+          new ScanCache(
+              page -> this.<ScanPage>await(done -> call.scan(page.underLocks(), done)).value());
     }
-    Result<ScanPage> page = cache.scan(request);
+    ScanPage page = cache.scan(request);
     updateReservation();
     return page;
   }
 
+  /**
+   * @throws Halt as {@link #scan}
+   */
   Result<Long> count(ScanRequest request) {
-    return threads.await(done -> call.count(request, done));
+    return await(done -> call.count(request, done));
+  }
+
+  /** Owners that are still counting after their start are the command's to wait for. */
+  private <T> Result<T> await(Consumer<Consumer<Result<T>>> request) {
+    Result<T> result = threads.await(request);
+    Failure failure = result.failure();
+    if (failure != null && !failure.equals(Failure.NotReady.COUNTING)) {
+      throw new Halt(Failures.reply(failure).text());
+    }
+    return result;
   }
 
   RandomGenerator random() {
