@@ -21,6 +21,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What all parts of an exchange with one peer share: its open questions, the rows taken and given,
@@ -226,6 +227,13 @@ final class Conversation {
 
   /** Merges rows of the peer into ours, in one commit. */
   void store(List<EntryId> entries, List<Row> rows, Runnable stored) {
+    store(entries, rows, stored, null);
+  }
+
+  /**
+   * @param tooLarge run first if {@link RowStore#refusesMerge} leaves a row out; null to store all
+   */
+  void store(List<EntryId> entries, List<Row> rows, Runnable stored, @Nullable Runnable tooLarge) {
     Durability durability = Durability.BUFFERED;
     for (EntryId entry : entries) {
       if (ports.ring().keyspaces().of(entry).fsync() == Keyspace.Fsync.ALWAYS) {
@@ -235,15 +243,21 @@ final class Conversation {
     ports
         .replica()
         .rows(ports.index())
-        .update(entries, own -> merged(entries, own, rows), durability, stored);
+        .update(entries, own -> merged(entries, own, rows, tooLarge), durability, stored);
   }
 
   // A merge that changes nothing returns the very same row.
   @SuppressWarnings("ReferenceEquality")
-  private List<StoredRow> merged(List<EntryId> entries, List<StoredRow> own, List<Row> rows) {
+  private List<StoredRow> merged(
+      List<EntryId> entries, List<StoredRow> own, List<Row> rows, @Nullable Runnable tooLarge) {
     List<StoredRow> merged = new ArrayList<>(own.size());
     for (int i = 0; i < own.size(); i++) {
       StoredRow row = own.get(i).merge(rows.get(i));
+      if (tooLarge != null
+          && ports.replica().rows(ports.index()).refusesMerge(own.get(i).row(), row.row())) {
+        tooLarge.run();
+        row = own.get(i);
+      }
       merged.add(row);
       if (row != own.get(i)) {
         taken++;

@@ -144,7 +144,7 @@ final class LargeRowExchange {
   }
 
   private void store(Attempt attempt, Row row) {
-    conversation.store(List.of(attempt.entry()), List.of(row), attempt::succeed);
+    conversation.store(List.of(attempt.entry()), List.of(row), attempt::succeed, attempt::drop);
   }
 
   /** A lost message needs no timeout here: silence ends the whole exchange. */

@@ -162,6 +162,7 @@ final class LocalData {
                 budgets.merges(),
                 budgets.loaded(),
                 NodeBudgets.ofElements(limits, ports.memory()),
+                NodeBudgets.ofSiblings(limits),
                 limits.packing(),
                 limits.blocks(),
                 ports.memory().caches())),

@@ -3,6 +3,7 @@ package io.cartwheel.cluster.node;
 import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.memory.MemoryUse;
 import io.cartwheel.cluster.memory.NodeMemory;
+import io.cartwheel.cluster.ring.ClusterLimits;
 
 /**
  * The ceilings of the budgets for data in transit, which {@link NodeMemory} limits together. All
@@ -62,6 +63,12 @@ record NodeBudgets(
   /** What commands on collections may take on top of all that, for elements from the disk. */
   static ByteBudget ofElements(NodeSettings.Limits limits, NodeMemory memory) {
     return memory.newBudget(MemoryUse.ELEMENTS, parts(limits, PARTS / 2));
+  }
+
+  /** The most for the siblings of one key. A row is copied several times between disk and peer. */
+  static long ofSiblings(NodeSettings.Limits limits) {
+    return Math.max(
+        limits.waitingBytes() / 3, ClusterLimits.rowLimitBytes(limits.maxValueSizeBytes()));
   }
 
   /** The transport's share. */

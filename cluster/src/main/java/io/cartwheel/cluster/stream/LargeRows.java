@@ -8,6 +8,7 @@ import io.cartwheel.cluster.message.ReadMessages.ReadRow;
 import io.cartwheel.cluster.message.ReadMessages.RowRead;
 import io.cartwheel.cluster.shard.LargeTransfers;
 import io.cartwheel.cluster.version.Row;
+import io.cartwheel.cluster.version.StoredRow;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -70,11 +71,22 @@ record LargeRows(
         .rows()
         .update(
             List.of(attempt.entry()),
-            ours -> List.of(ours.get(0).merge(row)),
+            ours -> List.of(merge(attempt, ours.get(0), row)),
             ports.durabilityOf(stored),
             () -> {
-              onStored.accept(stored);
-              attempt.succeed();
+              if (attempt.isCurrent()) {
+                onStored.accept(stored);
+                attempt.succeed();
+              }
             });
+  }
+
+  private StoredRow merge(LargeTransfers.Attempt attempt, StoredRow ours, Row theirs) {
+    StoredRow merged = ours.merge(theirs);
+    if (ports.rows().refusesMerge(ours.row(), merged.row())) {
+      attempt.drop();
+      return ours;
+    }
+    return merged;
   }
 }

@@ -34,6 +34,7 @@ public final class Unbounded {
         merges,
         loaded,
         ByteBudget.unlimited(),
+        Long.MAX_VALUE,
         Pack.Limits.DEFAULTS,
         BlockLayout.DEFAULT,
         memory().caches());

@@ -6,11 +6,13 @@ import static io.cartwheel.conformance.load.LimitsFixture.HEAP_MEGABYTES;
 import static io.cartwheel.conformance.load.LimitsFixture.PROMPT_MILLIS;
 import static io.cartwheel.conformance.load.LimitsFixture.figure;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.conformance.injection.FaultyCluster;
 import io.cartwheel.conformance.kit.Await;
+import io.cartwheel.conformance.kit.RawClient;
 import io.cartwheel.conformance.kit.Replicas;
 import io.cartwheel.conformance.kit.TestCluster;
 import io.cartwheel.conformance.kit.TestNode;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -69,6 +72,58 @@ class ClusterLimitsTest {
           CONVERGE_MILLIS,
           () -> Replicas.differences(faulty.cluster(), keys).isEmpty());
       assertEquals("$1 v", faulty.node(2).ask("GET", keys.getLast()));
+    }
+  }
+
+  @Test
+  @Timeout(300)
+  void siblingsBeyondTheirTotalSize_holdUpNoOtherKey_andAPlainSetResolvesThem() throws Exception {
+    try (FaultyCluster faulty =
+        FaultyCluster.prepare(
+            3, TestCluster.EVENTUAL, "keyspaces.default.r=1", "keyspaces.default.w=1")) {
+      faulty.members().forEach(node -> node.withJvmOption("-Xmx" + HEAP_MEGABYTES + "m"));
+      faulty.startAll();
+      FaultyCluster.awaitCurrent(faulty.cluster());
+      String token;
+      try (RawClient reader = faulty.node(0).connect(PROMPT_MILLIS)) {
+        token =
+            RawClient.text(RawClient.elements(reader.call("GET", "large", "CONTEXT")).getFirst());
+      }
+      faulty.links().cutAll();
+      faulty.awaitReachable(1);
+      for (int i = 0; i < 6; i++) {
+        assertEquals("+OK", faulty.node(i / 2).ask("SET", "small" + i, "v"));
+      }
+      // Four of these values are just within an eighth of the heap, and six are beyond it.
+      for (int i = 0; i < 6; i++) {
+        try (RawClient writer = faulty.node(i / 2).connect(PROMPT_MILLIS)) {
+          String reply =
+              writer.call("SET", "large", Integer.toString(i).repeat(15 << 20), "CONTEXT", token);
+          assertFalse(reply.startsWith("-"), reply);
+        }
+      }
+      Bystander bystander = Bystander.at(faulty.node(0).port());
+
+      faulty.links().heal();
+      faulty.awaitReachable(3);
+      Await.until(
+          "the other keys",
+          CONVERGE_MILLIS,
+          () -> Replicas.differences(faulty.cluster(), numbered("small", 6)).isEmpty());
+      Await.until(
+          "a warning",
+          CONVERGE_MILLIS,
+          () -> faulty.members().stream().anyMatch(node -> node.log().contains("copy is refused")));
+      Await.until(
+          "the resolution",
+          CONVERGE_MILLIS,
+          () ->
+              faulty.node(0).ask("SET", "large", "v").equals("+OK")
+                  && Replicas.differences(faulty.cluster(), List.of("large")).isEmpty());
+
+      bystander.assertServed();
+      assertEquals("$1 v", faulty.node(2).ask("GET", "large"));
+      faulty.members().forEach(node -> assertFalse(node.hasEndedByItself(), node::log));
     }
   }
 

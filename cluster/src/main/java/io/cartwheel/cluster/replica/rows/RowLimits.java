@@ -21,6 +21,7 @@ import io.cartwheel.cluster.version.BlockLayout;
  *     all shards
  * @param fetched room for the elements that commands have read from the disk, and for snapshots;
  *     shared by all shards
+ * @param siblingBytes no merge of a peer's siblings makes a row larger than this
  * @param packing which collections are stored as one record
  * @param blocks which values are large
  * @param caches of all shards
@@ -33,6 +34,7 @@ public record RowLimits(
     ByteBudget merges,
     ByteBudget loaded,
     ByteBudget fetched,
+    long siblingBytes,
     Pack.Limits packing,
     BlockLayout blocks,
     CacheMemory caches) {
