@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.shard;
 
+import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.NodeName;
 import java.util.LinkedHashMap;
@@ -64,6 +65,7 @@ public final class Calls {
   private final int shard;
   private final Sender sender;
   private final LongSupplier nanos;
+  private final DeferredCalls deferred;
   private LongConsumer onTook = took -> {};
   private long sequence;
 
@@ -72,7 +74,8 @@ public final class Calls {
    *     process must find nothing here
    * @param nanos a monotonic clock
    */
-  Calls(Ring ring, int shard, Sender sender, long firstNumber, LongSupplier nanos) {
+  Calls(Ring ring, int shard, Sender sender, long firstNumber, LongSupplier nanos, EventLoop loop) {
+    this.deferred = new DeferredCalls(loop);
     this.ring = ring;
     this.shard = shard;
     this.sender = sender;
@@ -95,6 +98,7 @@ public final class Calls {
    * @return that id; 0 if the question certainly was not sent, and nobody will reply
    */
   public long ask(NodeName to, LongFunction<Message> question, Answer answer) {
+    deferred.sendTo(to);
     long id = nextId();
     if (!sender.send(shard, to, question.apply(id))) {
       return 0;
@@ -127,7 +131,13 @@ public final class Calls {
   // A message that was not sent is as good as one lost on its way.
   @SuppressWarnings("CheckReturnValue")
   public void tell(NodeName to, LongFunction<Message> message) {
+    deferred.sendTo(to);
     sender.send(shard, to, message.apply(nextId()));
+  }
+
+  /** Has a call made later, as {@link DeferredCalls} describes. */
+  public void defer(NodeName to, Runnable call) {
+    deferred.add(to, call);
   }
 
   private long nextId() {

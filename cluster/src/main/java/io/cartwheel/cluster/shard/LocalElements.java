@@ -42,6 +42,9 @@ public interface LocalElements {
     /** As {@code stored} in {@link LocalRows#update}, for what has been staged of these entries. */
     void whenStored(List<EntryId> ids, Durability durability, Runnable stored);
 
+    /** Runs the task once no crash can undo what has been read of these keys. */
+    void whenShown(List<EntryId> keys, Runnable task);
+
     /** The head and the elements may be at odds, or some have expired: somebody is to look soon. */
     void onUnsettled();
   }

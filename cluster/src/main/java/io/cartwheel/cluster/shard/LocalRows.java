@@ -6,6 +6,7 @@ import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.Durability;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -66,8 +67,19 @@ public interface LocalRows {
   /** Runs {@code stored} in the phase RELEASE once what has been staged is as durable as asked. */
   void whenStored(Durability durability, Runnable stored);
 
+  /**
+   * Calls {@code written} once the engine has what has been staged, and asks for no sync yet. Any
+   * sync that a later commit of this node waits for covers it too.
+   *
+   * @param written gets an executor that runs a task once all that is on the disk
+   */
+  void whenWritten(Consumer<Executor> written);
+
   /** Runs {@code task} once every change so far is on the disk, and holds up no other answer. */
   void whenOnDisk(Runnable task);
+
+  /** As {@link #whenOnDisk}, but also for what the node's other shards have written. */
+  void whenNodeOnDisk(Runnable task);
 
   /**
    * Whether another node is about to own the partition instead of this one: nothing more is stamped

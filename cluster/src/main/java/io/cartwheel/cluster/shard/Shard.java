@@ -56,7 +56,8 @@ public final class Shard {
     this.time = new StepClock(loop, node.clock);
     this.admission = new BackgroundThrottle(time::nanos);
     this.calls =
-        new Calls(node.ring, share.shard(), node.sender, random >>> FIRST_CALL_SHIFT, time::nanos);
+        new Calls(
+            node.ring, share.shard(), node.sender, random >>> FIRST_CALL_SHIFT, time::nanos, loop);
   }
 
   /** Slows background work down for the sake of clients. */

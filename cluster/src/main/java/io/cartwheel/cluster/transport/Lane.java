@@ -394,7 +394,7 @@ final class Lane implements PeerChannel.Conversation {
       if (refusal.isForSender()) {
         ByteWriter out = new ByteWriter();
         MessageCodec.write(out, refusal.answer(), StoredVersion.at(owner.clusterVersion()));
-        output.send(loop, out.buffer(), out.size(), false);
+        output.send(loop, out.buffer(), out.size(), false, true);
       } else {
         owner.onMessage(new Arrival(refusal.answer(), 0, false));
       }

@@ -73,18 +73,19 @@ final class LaneOutput {
    *
    * @param from the loop that the caller runs on
    * @param isKept whether the message, if long, is kept until the peer has room for it
+   * @param isReply a reply leaves at the end of the turn, with those that its commit releases
    * @return false if the queue is full
    */
-  boolean send(NettyEventLoop from, byte[] bytes, int size, boolean isKept) {
+  boolean send(NettyEventLoop from, byte[] bytes, int size, boolean isKept, boolean isReply) {
     if (!(from == loop ? outbox.reserveHere(size) : outbox.reserve(size))) {
       metrics.queueRefused();
       return false;
     }
     if (from == loop) {
-      add(size > Frames.CHUNK_BYTES ? toKeep(bytes, size) : bytes, size, isKept);
+      add(size > Frames.CHUNK_BYTES ? toKeep(bytes, size) : bytes, size, isKept, isReply);
     } else {
       byte[] kept = toKeep(bytes, size);
-      loop.execute(() -> add(kept, size, isKept));
+      loop.execute(() -> add(kept, size, isKept, isReply));
     }
     return true;
   }
@@ -96,7 +97,7 @@ final class LaneOutput {
         : Arrays.copyOf(bytes, size);
   }
 
-  private void add(byte[] bytes, int size, boolean isKept) {
+  private void add(byte[] bytes, int size, boolean isKept, boolean isReply) {
     outbox.add(bytes, size, isKept);
     unflushedBytes += size <= Frames.CHUNK_BYTES ? size : 0;
     unflushed++;
@@ -105,7 +106,7 @@ final class LaneOutput {
     }
     if (!dirty) {
       dirty = true;
-      loop.atTurnEnd(phaseOfFlush(), this::flush);
+      loop.atTurnEnd(isReply ? Phase.FLUSH : phaseOfFlush(), this::flush);
     }
   }
 

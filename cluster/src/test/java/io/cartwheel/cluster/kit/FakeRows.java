@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
@@ -103,6 +104,16 @@ public final class FakeRows implements LocalRows {
   @Override
   public void replace(EntryId key, StoredRow before, StoredRow after) {
     stage(key, after);
+  }
+
+  @Override
+  public void whenNodeOnDisk(Runnable task) {
+    whenOnDisk(task);
+  }
+
+  @Override
+  public void whenWritten(Consumer<Executor> written) {
+    node.loop.atTurnEnd(Phase.RELEASE, () -> written.accept(this::whenOnDisk));
   }
 
   @Override

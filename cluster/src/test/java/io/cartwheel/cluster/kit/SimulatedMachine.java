@@ -82,6 +82,7 @@ public abstract class SimulatedMachine<D extends SimulatedDisk> {
 
   private final Map<String, Long> earlierCounts = new HashMap<>();
   private long starts;
+  private Executor slowThreads;
 
   /** True also for a process whose node has refused to start. */
   private boolean hasProcess;
@@ -170,11 +171,17 @@ public abstract class SimulatedMachine<D extends SimulatedDisk> {
     Executor threads = time.newExecutor(1, 3);
     long start = starts;
     return task ->
-        threads.execute(() -> {
-          if (isRunningSince(start)) {
-            task.run();
-          }
-        });
+        (slowThreads != null ? slowThreads : threads)
+            .execute(() -> {
+              if (isRunningSince(start)) {
+                task.run();
+              }
+            });
+  }
+
+  /** Each sync, and each read of the disk, takes this long from now on. */
+  public final void slowDownDisk(long millis) {
+    slowThreads = time.newExecutor(millis, millis);
   }
 
   /**

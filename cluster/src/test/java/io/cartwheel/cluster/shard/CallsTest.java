@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.cartwheel.cluster.kit.FakeRing;
 import io.cartwheel.cluster.kit.OneShard;
+import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.NodeName;
 import java.util.ArrayList;
@@ -23,7 +24,8 @@ class CallsTest {
           1,
           (shard, to, message) -> true,
           7,
-          () -> 0);
+          () -> 0,
+          new SimulatedTime(1).newLoop());
   private final List<String> heard = new ArrayList<>();
 
   private long ask(String name) {

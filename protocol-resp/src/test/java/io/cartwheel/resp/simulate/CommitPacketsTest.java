@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.message.BulkMessages.AppliedAll;
+import io.cartwheel.cluster.message.FetchMessages.LockAndFetch;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.Message.AboutAttempt;
+import io.cartwheel.cluster.message.TransactionMessages.Apply;
 import io.cartwheel.cluster.message.TransactionMessages.ForgetRecord;
 import io.cartwheel.cluster.message.TransactionMessages.StoreRecord;
 import io.cartwheel.cluster.message.TransactionMessages.Verdict;
@@ -25,17 +27,41 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class CommitPacketsTest extends WiretapFixture {
   @Test
-  void sequentialWrite_takesTwelvePackets() {
-    InlineClient client = startTapped().expect("SET k 1", "+OK");
-    pass(5);
+  void sequentialWrite_takesElevenPackets() {
+    InlineClient client = startTapped().expect("SET {k}0 1", "+OK");
     traffic.clear();
 
-    client.expect("SET k 2", "+OK");
-    pass(3);
+    for (int i = 1; i <= 4; i++) {
+      client.expect("SET {k}" + i + " 1", "+OK");
+    }
 
-    assertEquals(12, packetsWith(Message.class).size());
+    assertEquals(4 * 11, packetsWith(Message.class).size());
     assertEquals(packetsWith(StoreRecord.class), packetsWith(ForgetRecord.class));
     assertTrue(packetsWith(Verdict.class).containsAll(packetsWith(AppliedAll.class)));
+  }
+
+  @Test
+  void thirdOwnerOfAnIdleGateway_getsItsRowsSoon() {
+    startTapped().expect("SET k 1", "+OK");
+    assertEquals(List.of(), sent(Apply.class));
+
+    pass(2);
+
+    assertEquals(1, sent(Apply.class).size());
+  }
+
+  @Test
+  void writesThatArriveDuringALockRound_sendTheirClaimsWithItsRecord() {
+    startTapped().send("SET a 1");
+    simulation.time.runUntil(() -> !sent(LockAndFetch.class).isEmpty(), 10);
+    InlineClient second = at(gateway).send("SET b 1");
+    pass(1);
+    InlineClient third = at(gateway).send("SET c 1");
+
+    assertEquals(List.of("+OK", "+OK"), List.of(second.reply(), third.reply()));
+    assertEquals(4, sent(StoreRecord.class).size());
+    assertTrue(
+        packetsWith(LockAndFetch.class).containsAll(packetsWith(StoreRecord.class).subList(0, 2)));
   }
 
   @Test

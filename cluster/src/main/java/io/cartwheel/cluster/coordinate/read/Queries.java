@@ -252,9 +252,8 @@ public final class Queries {
       long bytes = resultBytes;
       resultBytes = 0;
       keys.get(0)
-          .whenStored(
+          .whenShown(
               List.copyOf(group.keys()),
-              KeyReplicas.durability(keys.replicas()),
               () -> {
                 executed.forEach(query -> query.end(AttemptResult.UNCHANGED));
                 longResults.remove(bytes);

@@ -244,6 +244,11 @@ final class PinnedKey implements LocalElements.Held {
   }
 
   @Override
+  public void whenShown(List<EntryId> keys, Runnable task) {
+    open.ports.rows().whenShown(keys, () -> open.ports.whenTaken().accept(keys, task));
+  }
+
+  @Override
   public void whenStored(List<EntryId> ids, Durability durability, Runnable stored) {
     open.ports.rows().then(durability, () -> open.ports.whenTaken().accept(ids, stored));
   }

@@ -20,7 +20,7 @@ final class Confirmations {
   /** A merge that waits for the disk must not keep the other owners from getting their rows. */
   private static final long MAX_WAIT_MILLIS = 2;
 
-  private record Held(NodeName executor, long id, EventLoop.Timer timer) {}
+  private record Held(Runnable task, EventLoop.Timer timer) {}
 
   private final RequestShard shard;
   private final Map<RequestId, Held> held = new HashMap<>();
@@ -29,30 +29,40 @@ final class Confirmations {
     this.shard = shard;
   }
 
-  /** The chunk is stored, and the merge that it asks for is about to begin. */
+  /** The chunk is stored, and the merge that it asks for has yet to be confirmed. */
   void onStored(NodeName from, StoreRecord asked) {
-    RequestId attempt = asked.attemptId();
-    if (asked.merge() != null && asked.merge().id() == asked.id()) {
-      // An owner's copy of a committed record is confirmed by its merge alone.
+    if (isOwnersCopy(asked)) {
       return;
     }
-    if (asked.merge() == null
-        || asked.toDisk()
-        || held.containsKey(attempt)
-        || !shard.health().gateways().contains(from)) {
-      shard.send(from, new Verdict(asked.id(), true));
+    Runnable send = () -> shard.send(from, new Verdict(asked.id(), true));
+    if (asked.merge() == null || asked.toDisk() || !shard.health().gateways().contains(from)) {
+      send.run();
     } else {
-      EventLoop.Timer timer = shard.loop().schedule(MAX_WAIT_MILLIS, () -> release(attempt));
-      held.put(attempt, new Held(from, asked.id(), timer));
+      afterMerge(asked.attemptId(), send);
     }
   }
 
-  /** Sends the attempt's confirmation, if it has been kept back. */
+  /** An owner's copy of a committed record is confirmed by its merge alone. */
+  static boolean isOwnersCopy(StoreRecord asked) {
+    return asked.merge() != null && asked.merge().id() == asked.id();
+  }
+
+  /** Runs the task when the attempt's merge has ended, or has taken too long. */
+  void afterMerge(RequestId attempt, Runnable task) {
+    if (held.containsKey(attempt)) {
+      task.run();
+    } else {
+      held.put(
+          attempt, new Held(task, shard.loop().schedule(MAX_WAIT_MILLIS, () -> release(attempt))));
+    }
+  }
+
+  /** Goes on with the attempt's confirmation, if it has been kept back. */
   void release(RequestId attempt) {
     Held one = held.remove(attempt);
     if (one != null) {
       one.timer.cancel();
-      shard.send(one.executor, new Verdict(one.id, true));
+      one.task.run();
     }
   }
 }

@@ -121,7 +121,9 @@ public final class RecordDelivery extends Operation {
     this.merges = merges;
     this.attemptId = attemptId;
     this.listener = listener;
-    this.outbox = new ApplyOutbox(shard, attemptId, this::call);
+    this.outbox =
+        new ApplyOutbox(
+            shard, attemptId, (to, answer, message) -> isEnded() ? 0 : call(to, answer, message));
     int lastPartition =
         mayHoldScanLock ? shard.ring().ownersOf(TransactionRun.SCAN_LOCK).partition() : -1;
     for (CommitRecord.Share share : record.shares()) {
@@ -138,7 +140,7 @@ public final class RecordDelivery extends Operation {
             shard, attemptId, (to, answer, message) -> shard.calls().ask(to, message, answer));
     record
         .shares()
-        .forEach(share -> unlock(shard, share, (to, part) -> outbox.add(to, part, null)));
+        .forEach(share -> unlock(shard, share, (to, part) -> outbox.add(to, part, null, false)));
     outbox.flush();
   }
 
@@ -236,8 +238,16 @@ public final class RecordDelivery extends Operation {
     @Override
     public void deliver(NodeName to, BulkMessages.Part part, ApplyOutbox.@Nullable Waiter waiter) {
       if (!merges.tryAwait(to, part, waiter)) {
-        outbox.add(to, part, waiter);
+        outbox.add(to, part, waiter, mayWait(to, part));
       }
+    }
+
+    /** A partition's first owner counts its keys, so it gets the rows at once. */
+    private boolean mayWait(NodeName to, BulkMessages.Part part) {
+      return merges.makeQuorumsWithout(to)
+          && shard.ring().isOutside()
+          && shard.health().isWhole()
+          && !shard.ring().owners(part.partition()).committed().getFirst().equals(to);
     }
 
     @Override

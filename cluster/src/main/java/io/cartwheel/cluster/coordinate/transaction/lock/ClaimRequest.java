@@ -31,8 +31,14 @@ final class ClaimRequest extends LockRequest {
   private final Ports ports;
   private final Claim claim;
   private final Outcome done;
+  private final boolean awaitsSync;
 
-  ClaimRequest(Ports ports, NodeName from, LockAll all, Claim claim, Outcome done) {
+  /**
+   * @param awaitsSync false for this node's own validations, which await the sync beside their
+   *     peers'
+   */
+  ClaimRequest(
+      Ports ports, NodeName from, LockAll all, Claim claim, boolean awaitsSync, Outcome done) {
     super(
         ports.shard,
         from,
@@ -47,6 +53,7 @@ final class ClaimRequest extends LockRequest {
     this.ports = ports;
     this.claim = claim;
     this.done = done;
+    this.awaitsSync = awaitsSync;
   }
 
   @Override
@@ -65,9 +72,13 @@ final class ClaimRequest extends LockRequest {
 
   @Override
   void onLocked() {
-    ports.holders.whenStored(
-        asked,
-        () -> ports.reads.readDigest(claim.key(), this::onDigest, () -> fail(Status.REFUSED)));
+    Runnable read =
+        () -> ports.reads.readDigest(claim.key(), this::onDigest, () -> fail(Status.REFUSED));
+    if (awaitsSync || !ports.holders.needsSync(asked)) {
+      ports.holders.whenStored(asked, read);
+    } else {
+      ports.shard.rows().whenWritten(_ -> read.run());
+    }
   }
 
   private void onDigest(StoredRow head, long digest) {

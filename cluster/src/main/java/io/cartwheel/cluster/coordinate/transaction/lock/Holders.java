@@ -191,13 +191,22 @@ final class Holders {
 
   /** Runs the task once the attempt's lock of a key outlasts all that the key's rows would. */
   void whenStored(Lock asked, Runnable task) {
-    Held held = heldIn(asked.attempt().id(), asked.partition()).get(asked.key());
-    if (held == null || !held.isStored) {
-      task.run();
+    if (isStored(asked)) {
+      shard.rows().whenStored(needsSync(asked) ? Durability.SYNCED : Durability.BUFFERED, task);
     } else {
-      boolean isSynced = shard.ring().keyspaces().of(asked.key()).fsync() == Keyspace.Fsync.ALWAYS;
-      shard.rows().whenStored(isSynced ? Durability.SYNCED : Durability.BUFFERED, task);
+      task.run();
     }
+  }
+
+  /** Whether the attempt's lock of a key counts only once it is on the disk. */
+  boolean needsSync(Lock asked) {
+    return shard.ring().keyspaces().of(asked.key()).fsync() == Keyspace.Fsync.ALWAYS
+        && isStored(asked);
+  }
+
+  private boolean isStored(Lock asked) {
+    Held held = heldIn(asked.attempt().id(), asked.partition()).get(asked.key());
+    return held != null && held.isStored;
   }
 
   /** Whether the attempt has locked a strict key here, and still holds locks. */

@@ -9,7 +9,10 @@ import io.cartwheel.storage.Durability;
 import io.cartwheel.storage.WriteBatch;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,6 +56,10 @@ public final class GroupCommit {
   private boolean commitComes;
   private boolean isSealed;
   private List<Runnable> afterCommit = new ArrayList<>();
+
+  /** Unlike {@link #afterCommit}, these wait for no sync that others of their turn ask for. */
+  private List<Runnable> afterWrite = new ArrayList<>();
+
   private final List<Runnable> atBoundary = new ArrayList<>();
 
   /** Room that small merges of this turn give back together, once they have been committed. */
@@ -127,9 +134,30 @@ public final class GroupCommit {
     then(Durability.BUFFERED, () -> answers.await(lastCommit, stored));
   }
 
+  /** As {@code LocalRows.whenWritten}. */
+  public void thenWritten(Consumer<Executor> written) {
+    afterWrite.add(() -> {
+      long commit = lastCommit;
+      written.accept(task -> answers.await(commit, task));
+    });
+    willCome();
+  }
+
+  /** As {@code RowStore.whenShown}. */
+  public void thenShown(List<? extends EntryId> keys, Runnable task) {
+    afterWrite.add(() -> unsynced.awaitKeys(keys, task));
+    willCome();
+  }
+
+  /** As {@code RowStore.whenCommitted}, for the rows that a test accepts. */
+  public void whenCommitted(Predicate<EntryId> isRead, Runnable task) {
+    unsynced.awaitRows(isRead, task);
+  }
+
   /** As {@code RowStore.whenNodeOnDisk}. */
   public void thenNodeOnDisk(Runnable stored) {
-    then(Durability.BUFFERED, () -> answers.await(disk.lastCommit(), stored));
+    afterWrite.add(() -> answers.await(disk.lastCommit(), stored));
+    willCome();
   }
 
   /** A merge of this turn holds so much of its room until it has been committed. */
@@ -295,6 +323,11 @@ public final class GroupCommit {
       unsynced.awaitAll(() -> waiting.forEach(Runnable::run));
     } else {
       loop.atTurnEnd(Phase.RELEASE, () -> waiting.forEach(Runnable::run));
+    }
+    if (!afterWrite.isEmpty()) {
+      List<Runnable> written = afterWrite;
+      afterWrite = new ArrayList<>();
+      loop.atTurnEnd(Phase.RELEASE, () -> written.forEach(Runnable::run));
     }
     awaitsSync = false;
     followsUnsynced = false;

@@ -29,8 +29,12 @@ final class SyncWaiters {
 
   /** Runs the task once this commit is on the disk, and all before it are. */
   void await(long commit, Runnable task) {
-    waiting.add(new Answer(commit, task));
-    answer();
+    if (disk.isSynced(commit)) {
+      task.run();
+    } else {
+      waiting.add(new Answer(commit, task));
+      answer();
+    }
   }
 
   private void answer() {
@@ -39,10 +43,9 @@ final class SyncWaiters {
     }
     if (!syncing && !waiting.isEmpty()) {
       syncing = true;
-      disk.onIo(
-          disk::sync,
+      disk.afterSync(
           loop,
-          done -> {
+          () -> {
             syncing = false;
             answer();
           });

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +41,9 @@ final class UnsyncedRows {
   /** The last of these commits that has changed each row. */
   private final Map<EntryId, Commit> byRow = new HashMap<>();
 
+  /** The last one that has changed an element of each key. */
+  private final Map<Key, Commit> byCollection = new HashMap<>();
+
   private boolean syncing;
 
   /**
@@ -58,6 +62,9 @@ final class UnsyncedRows {
     for (RowTable.Staged row : changed) {
       rows.add(row.id());
       byRow.put(row.id(), commit);
+      if (!(row.id() instanceof Key)) {
+        byCollection.put(Key.of(row.id()), commit);
+      }
     }
     commits.add(commit);
     sync();
@@ -71,6 +78,38 @@ final class UnsyncedRows {
     }
     commit.waiting.add(task);
     return true;
+  }
+
+  /** Runs a task once all rows of these keys are on the disk. */
+  void awaitKeys(List<? extends EntryId> keys, Runnable task) {
+    Commit last = null;
+    for (int i = 0; i < keys.size() && !commits.isEmpty(); i++) {
+      Key key = Key.of(keys.get(i));
+      last = later(last, later(byRow.get(key), byCollection.get(key)));
+    }
+    runAfter(last, task);
+  }
+
+  /** Runs a task once all rows that the test accepts are on the disk. */
+  void awaitRows(Predicate<EntryId> isRead, Runnable task) {
+    runAfter(
+        commits.reversed().stream()
+            .filter(commit -> commit.rows.stream().anyMatch(isRead))
+            .findFirst()
+            .orElse(null),
+        task);
+  }
+
+  private static void runAfter(@Nullable Commit commit, Runnable task) {
+    if (commit == null) {
+      task.run();
+    } else {
+      commit.waiting.add(task);
+    }
+  }
+
+  private static @Nullable Commit later(@Nullable Commit one, @Nullable Commit other) {
+    return one == null || (other != null && other.turn > one.turn) ? other : one;
   }
 
   boolean isEmpty() {
@@ -93,9 +132,7 @@ final class UnsyncedRows {
     if (byRow.isEmpty()) {
       return null;
     }
-    Commit own = byRow.get(id);
-    Commit ofKey = id instanceof Key ? null : byRow.get(Key.of(id));
-    return own == null || (ofKey != null && ofKey.turn > own.turn) ? ofKey : own;
+    return later(byRow.get(id), id instanceof Key ? null : byRow.get(Key.of(id)));
   }
 
   /** Whether the disk takes so long that whoever waits for it must be patient. */
@@ -106,12 +143,7 @@ final class UnsyncedRows {
 
   /** Runs a task once all commits so far are on the disk that have to be. */
   void awaitAll(Runnable task) {
-    Commit last = commits.peekLast();
-    if (last == null) {
-      task.run();
-    } else {
-      last.waiting.add(task);
-    }
+    runAfter(commits.peekLast(), task);
   }
 
   private void sync() {
@@ -127,10 +159,17 @@ final class UnsyncedRows {
         first != null && disk.isSynced(first.number);
         first = commits.peek()) {
       Commit synced = commits.remove();
-      synced.rows.forEach(id -> byRow.remove(id, synced));
+      synced.rows.forEach(id -> forget(id, synced));
       loop.atTurnEnd(Phase.RELEASE, () -> synced.waiting.forEach(Runnable::run));
     }
     onFewer.run();
     sync();
+  }
+
+  private void forget(EntryId id, Commit synced) {
+    byRow.remove(id, synced);
+    if (!(id instanceof Key)) {
+      byCollection.remove(Key.of(id), synced);
+    }
   }
 }

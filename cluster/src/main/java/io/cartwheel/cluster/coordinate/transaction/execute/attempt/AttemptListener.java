@@ -16,6 +16,9 @@ public interface AttemptListener {
   /** Adds to the batch, and returns, the queued transactions that declare only these keys. */
   List<Member<?>> admitLatecomers(Set<Key> loaded);
 
+  /** The round that locks and loads the declared keys has ended, whether or not it has got them. */
+  void onLoaded();
+
   /**
    * Takes the members that cannot run without these keys out of the batch, and returns them. Only a
    * shared batch leaves keys behind.

@@ -142,6 +142,7 @@ public final class BatchAttempt implements Run.Host {
   }
 
   private void onLoaded() {
+    listener.onLoaded();
     state.enterUnlessUnlocked(Phase.RUNNING);
     runMembers();
   }

@@ -110,6 +110,20 @@ final class LockRound extends Operation {
     }
   }
 
+  /** Also waits until the locks that this node has set for the attempt are on its disk. */
+  void startBesideOwnSync(List<Item> items) {
+    Peer own = peers.computeIfAbsent(shard.self(), Peer::new);
+    own.inFlight++;
+    own.askedNanos = shard.time().nanos();
+    shard
+        .rows()
+        .whenNodeOnDisk(() -> {
+          own.inFlight--;
+          advance();
+        });
+    start(items);
+  }
+
   /** Also loads each key, unless its coordinator leaves it out of the reply. */
   void startFetching(List<Item> items) {
     isFetching = true;
@@ -258,7 +272,8 @@ final class LockRound extends Operation {
     }
 
     private Message message(long id, List<Claim> claims) {
-      if (peer.fetched != null) {
+      // This node would answer a LockAll before its sync, and no validation follows a fetch.
+      if (peer.fetched != null || (isFetching && peer.node.equals(shard.self()))) {
         List<FetchClaim> wanted = new ArrayList<>(claims.size());
         for (int i = 0; i < claims.size(); i++) {
           long maxValueBytes =

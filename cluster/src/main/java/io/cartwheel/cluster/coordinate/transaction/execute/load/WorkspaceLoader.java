@@ -8,6 +8,8 @@ import io.cartwheel.cluster.coordinate.transaction.execute.workspace.WorkspaceKe
 import io.cartwheel.cluster.coordinate.transaction.execute.workspace.WorkspaceKey.Source;
 import io.cartwheel.cluster.message.BulkMessages.Role;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.Keyspace;
+import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.shard.PeerHealth;
 import java.util.ArrayList;
@@ -197,8 +199,31 @@ public final class WorkspaceLoader {
     if (rounds == null) {
       workspace.abort(Abort.of(Abort.Cause.UNCONFIRMED));
       then.run();
+    } else if (needsSync(rounds.getFirst())) {
+      lock(
+          rounds.getFirst(),
+          () -> lockBesideOwnSync(rounds.subList(1, rounds.size()).iterator(), then));
     } else {
       lockInOrder(rounds.iterator(), then);
+    }
+  }
+
+  /**
+   * This node answers its own claims before it has synced them, so that all owners sync at once.
+   */
+  private boolean needsSync(List<Item> own) {
+    Keyspaces keyspaces = scope.shard().ring().keyspaces();
+    return scope.attempt().isStrict()
+        && own.stream()
+            .anyMatch(item -> keyspaces.of(item.key().key()).fsync() == Keyspace.Fsync.ALWAYS);
+  }
+
+  private void lockBesideOwnSync(Iterator<List<Item>> rounds, Runnable then) {
+    if (workspace.aborted() == null) {
+      round = new LockRound(scope, () -> lockInOrder(rounds, then));
+      round.startBesideOwnSync(rounds.next());
+    } else {
+      lockInOrder(rounds, then);
     }
   }
 

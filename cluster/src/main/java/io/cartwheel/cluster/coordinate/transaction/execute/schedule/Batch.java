@@ -83,6 +83,7 @@ final class Batch extends Operation implements AttemptListener {
   private int optimisticAttempts;
   private int lateAttempts;
   private @Nullable TransitWait transitWait;
+  private Runnable onLoaded = () -> {};
 
   /** How many members it has had, those included that have left. */
   private int admitted;
@@ -176,6 +177,16 @@ final class Batch extends Operation implements AttemptListener {
     members.addAll(latecomers);
     admitted += latecomers.size();
     return latecomers;
+  }
+
+  /** Has the task run after the first round of each attempt. */
+  void afterLoading(Runnable task) {
+    onLoaded = task;
+  }
+
+  @Override
+  public void onLoaded() {
+    onLoaded.run();
   }
 
   @Override

@@ -6,7 +6,6 @@ import io.cartwheel.cluster.coordinate.transaction.execute.context.ExecutorShard
 import io.cartwheel.cluster.coordinate.transaction.execute.context.Member;
 import io.cartwheel.cluster.coordinate.transaction.execute.load.ParallelLocks;
 import io.cartwheel.cluster.coordinate.transaction.execute.schedule.SharedBatch.Part;
-import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.request.TransactionRequest;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
@@ -53,6 +52,7 @@ final class BatchSharing {
 
   private final ExecutorShard executor;
   private final RequestShard shard;
+  private final BatchPacing pacing;
   private final List<Supplier<Part>> gathered = new ArrayList<>();
   private long partsToRunAlone;
 
@@ -62,25 +62,26 @@ final class BatchSharing {
   BatchSharing(ExecutorShard executor) {
     this.executor = executor;
     this.shard = executor.shard();
+    this.pacing = new BatchPacing(shard, this::startGathered);
   }
 
   void startAtTurnEnd(Supplier<Part> part) {
     gathered.add(part);
     if (gathered.size() == 1) {
-      shard.loop().atTurnEnd(EventLoop.Phase.STAMP, this::startGathered);
+      pacing.onFirstWaiting();
     }
   }
 
   private void startGathered() {
     List<Supplier<Part>> all = List.copyOf(gathered);
     gathered.clear();
-    boolean mayShare = all.size() > 1 && partsToRunAlone == 0;
+    boolean mayShare = (all.size() > 1 || shard.ring().isOutside()) && partsToRunAlone == 0;
     Map<Route, List<Part>> byRoute = new LinkedHashMap<>();
     for (Supplier<Part> next : all) {
       Part part = next.get();
       Route route = mayShare ? routeOf(part.members()) : null;
       if (route == null) {
-        startAlone(part);
+        batchOf(part).start();
       } else {
         byRoute.computeIfAbsent(route, any -> new ArrayList<>()).add(part);
       }
@@ -182,16 +183,20 @@ final class BatchSharing {
   }
 
   private void start(Route route, List<Part> parts) {
+    Runnable onLoaded = pacing.beginRound();
     if (parts.size() == 1) {
-      startAlone(parts.get(0));
+      Batch alone = batchOf(parts.get(0));
+      alone.afterLoading(onLoaded);
+      alone.start();
     } else {
-      new SharedBatch(executor, parts, route.isSpanning(), () -> backOff(route, parts.size()))
+      new SharedBatch(
+              executor, parts, route.isSpanning(), onLoaded, () -> backOff(route, parts.size()))
           .start();
     }
   }
 
-  private void startAlone(Part part) {
-    new Batch(executor, part.members(), Batch.NO_FAULT, part.lane()).start();
+  private Batch batchOf(Part part) {
+    return new Batch(executor, part.members(), Batch.NO_FAULT, part.lane());
   }
 
   private void backOff(Route route, long splitParts) {

@@ -34,12 +34,19 @@ final class SharedBatch extends Operation implements AttemptListener {
   private final List<Part> parts;
   private final boolean isSpanning;
   private final Runnable onSplit;
+  private final Runnable onLoaded;
 
   /**
    * @param isSpanning whether its keys have different owners
    */
-  SharedBatch(ExecutorShard executor, List<Part> parts, boolean isSpanning, Runnable onSplit) {
+  SharedBatch(
+      ExecutorShard executor,
+      List<Part> parts,
+      boolean isSpanning,
+      Runnable onLoaded,
+      Runnable onSplit) {
     super(executor.shard());
+    this.onLoaded = onLoaded;
     this.executor = executor;
     this.parts = new ArrayList<>(parts);
     this.isSpanning = isSpanning;
@@ -64,6 +71,11 @@ final class SharedBatch extends Operation implements AttemptListener {
   @Override
   public List<Member<?>> admitLatecomers(Set<Key> loaded) {
     return List.of();
+  }
+
+  @Override
+  public void onLoaded() {
+    onLoaded.run();
   }
 
   /** A part leaves as a whole, which keeps the order of its members. */
