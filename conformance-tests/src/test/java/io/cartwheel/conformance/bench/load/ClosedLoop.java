@@ -37,6 +37,19 @@ public final class ClosedLoop {
      * @param number of the command on that connection, from 0
      */
     void write(int connection, long number, CommandBuffer out);
+
+    /**
+     * How many commands a connection sends next. With 0, it sends no more.
+     *
+     * @param room left in the connection's pipeline
+     * @param isOver whether the run has reached its {@link Until}
+     */
+    default int nextBatch(int connection, int room, boolean isOver) {
+      return isOver ? 0 : room;
+    }
+
+    /** Gets a connection's replies in the order of its commands. */
+    default void onReply(int connection, Reply reply) {}
   }
 
   /**
@@ -187,12 +200,12 @@ public final class ClosedLoop {
     }
 
     private void sendNext() {
-      if (!goesOn()) {
+      int count = load.nextBatch(index, shape.pipeline() - awaited, !goesOn());
+      if (count == 0) {
         setBusy(awaited > 0);
         return;
       }
       output.clear();
-      int count = shape.pipeline() - awaited;
       for (int i = 0; i < count; i++) {
         load.write(index, number + i, output);
       }
@@ -248,7 +261,7 @@ public final class ClosedLoop {
       }
     }
 
-    private void onReply(String error) {
+    private void onReply(Reply reply) {
       if (awaited == 0) {
         throw new IllegalStateException("a reply to nothing");
       }
@@ -257,9 +270,10 @@ public final class ClosedLoop {
       replies++;
       lastReplyNanos = System.nanoTime();
       latencyMicros.recordValue(Math.min(MAX_LATENCY_MICROS, (lastReplyNanos - begun) / 1_000));
-      if (error != null) {
-        count(error, 1);
+      if (reply.error() != null) {
+        count(reply.error(), 1);
       }
+      load.onReply(index, reply);
     }
 
     private void lose(String reason) {

@@ -119,7 +119,7 @@ final class OpenConnection {
         channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
         channel.configureBlocking(false);
         channel.register(selector, SelectionKey.OP_READ, this);
-        scanner = new ReplyScanner(error -> sink.onReply(unanswered.remove(), error));
+        scanner = new ReplyScanner(reply -> sink.onReply(unanswered.remove(), reply.error()));
         return;
       } catch (IOException e) {
         refused = e;

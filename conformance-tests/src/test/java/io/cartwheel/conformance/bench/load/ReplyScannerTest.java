@@ -38,12 +38,31 @@ class ReplyScannerTest {
       expected.add(null);
     }
     expected.set(2, "ERR no");
-    // Of an array, what its last item says.
     expected.set(8, "ERR within");
     for (int cut = 1; cut < stream.length(); cut++) {
       List<String> found = new ArrayList<>();
-      ReplyScanner scanner = new ReplyScanner(found::add);
+      ReplyScanner scanner = new ReplyScanner(reply -> found.add(reply.error()));
       byte[] bytes = stream.getBytes(ISO_8859_1);
+      for (int from = 0; from < bytes.length; from += cut) {
+        scanner.feed(ByteBuffer.wrap(bytes, from, Math.min(cut, bytes.length - from)));
+      }
+      assertEquals(expected, found, "cut into " + cut);
+    }
+  }
+
+  @Test
+  void repliesAreSummedUp_whereverTheBytesAreCut() {
+    String stream = "*2|$2|17|*2|$3|abc|$-1|*3|:4|-ERR first|:0|*-1|$70|" + "x".repeat(70) + "|";
+    List<Reply> expected =
+        List.of(
+            new Reply(null, 2, 5, Reply.NO_INTEGER, "17"),
+            new Reply("ERR first", 2, 0, 0, ""),
+            new Reply(null, 0, 0, Reply.NO_INTEGER, ""),
+            new Reply(null, 1, 70, Reply.NO_INTEGER, ""));
+    byte[] bytes = stream.replace("|", "\r\n").getBytes(ISO_8859_1);
+    for (int cut = 1; cut <= bytes.length; cut++) {
+      List<Reply> found = new ArrayList<>();
+      ReplyScanner scanner = new ReplyScanner(found::add);
       for (int from = 0; from < bytes.length; from += cut) {
         scanner.feed(ByteBuffer.wrap(bytes, from, Math.min(cut, bytes.length - from)));
       }
