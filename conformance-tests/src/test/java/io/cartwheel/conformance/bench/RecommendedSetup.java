@@ -54,14 +54,16 @@ record RecommendedSetup(
     report.section("The recommended setup");
     report.text(
         """
-        The files of `cartwheel init`: %d members, transactional keys, and TLS between all nodes. Unless a title \
-        says otherwise, %d clients each send one command at a time, on %s keys. `HSET` sets three fields, and the \
+        The files of `cartwheel init`: %d members, transactional keys, TLS between all nodes, and %s. \
+        Unless a title says otherwise, %d clients each send one command at a time, on %s keys. \
+        `HSET` sets three fields, and the \
         limiter is an `EVAL` of `INCR` and `EXPIRE`. The two-key script runs `HSET`, `RPUSH` and `LPOP`, without a \
         hash tag. BullMQ's figures are per job, with %d jobs in flight. CPU time includes the gateways'. Each ratio \
         is to the first row: the median of %d rounds, and their range.\
         """
             .formatted(
                 members(),
+                options.against() ? "each build's default `fsync`" : "`fsync = " + fsync() + "`",
                 Capacity.CONNECTIONS,
                 Figure.whole(options.keys()),
                 QueueWorkers.JOBS_IN_FLIGHT,
@@ -92,23 +94,29 @@ record RecommendedSetup(
     return Math.max(InitCluster.MIN_MEMBERS, options.mostNodes());
   }
 
+  /** Of all servers, so that none waits for the disk while the others do not. */
+  private String fsync() {
+    return options.fsync().getFirst();
+  }
+
   private String atAllGateways() {
     return "at " + options.gateways() + " gateways";
   }
 
   private void startAll(List<Contender> contenders, List<Runnable> closers) throws IOException {
     if (options.against()) {
-      contenders.addAll(startRecommended("commit", commit, closers));
-      contenders.addAll(startRecommended("checkout", checkout, closers));
+      contenders.addAll(startRecommended("commit", commit, List.of(), closers));
+      contenders.addAll(startRecommended("checkout", checkout, List.of(), closers));
       return;
     }
-    Deployment members = new Deployment(members(), "everysec");
+    Deployment members = new Deployment(members(), fsync());
     contenders.add(start("eventual, at a member", members, closers));
-    contenders.addAll(startRecommended("transactional", checkout, closers));
+    contenders.addAll(
+        startRecommended("transactional", checkout, List.of("--fsync=" + fsync()), closers));
     Deployment redis = Deployment.redisWithLog(members.fsync()).replicated();
     contenders.add(start(redis.name(), redis, closers));
     if (Launcher.hasKvrocks()) {
-      Deployment kvrocks = Deployment.KVROCKS.replicated();
+      Deployment kvrocks = Deployment.kvrocksLike(fsync()).replicated();
       contenders.add(start(kvrocks.name(), kvrocks, closers));
     }
   }
@@ -127,9 +135,10 @@ record RecommendedSetup(
     return contender;
   }
 
-  private List<Contender> startRecommended(String name, Launcher build, List<Runnable> closers)
+  private List<Contender> startRecommended(
+      String name, Launcher build, List<String> initOptions, List<Runnable> closers)
       throws IOException {
-    Servers servers = build.startFromInit(members(), options.gateways()).servers();
+    Servers servers = build.startFromInit(members(), options.gateways(), initOptions).servers();
     List<Contender> rows = new ArrayList<>();
     for (int gateways : IntStream.of(1, options.gateways()).distinct().toArray()) {
       Map<String, Turns.Load> loads = commandLoads(servers, gateways);

@@ -24,6 +24,9 @@ public record Deployment(
   /** Kvrocks as it comes: every write goes to RocksDB's log, which is not synced. */
   public static final Deployment KVROCKS = new Deployment(1, "no", "Kvrocks");
 
+  /** Kvrocks that syncs RocksDB's log before it acknowledges a write. */
+  public static final Deployment KVROCKS_SYNCED = new Deployment(1, "always", KVROCKS.engine);
+
   /** Three members of etcd as it comes: a put is synced by a majority. */
   public static final Deployment ETCD = new Deployment(3, "always", "etcd");
 
@@ -51,6 +54,11 @@ public record Deployment(
     Map<String, String> more = new TreeMap<>(settings);
     more.put(setting, value);
     return new Deployment(nodes, fsync, engine, more, replicas);
+  }
+
+  /** Kvrocks that syncs its log if Cartwheel does so for each write under this {@code fsync}. */
+  public static Deployment kvrocksLike(String fsync) {
+    return fsync.equals(KVROCKS_SYNCED.fsync) ? KVROCKS_SYNCED : KVROCKS;
   }
 
   /** The same Redis or Kvrocks with as many copies as a cluster keeps. */
@@ -85,8 +93,8 @@ public record Deployment(
     if (isRedis()) {
       return fsync.equals(NO_LOG) ? "redis-server, no persistence" : "redis-server, AOF " + fsync;
     }
-    if (equals(KVROCKS)) {
-      return "Kvrocks, log not synced";
+    if (isKvrocks()) {
+      return fsync.equals(KVROCKS.fsync) ? "Kvrocks, log not synced" : "Kvrocks, log synced";
     }
     if (equals(INFINISPAN)) {
       return "Infinispan, " + nodes + " nodes, no persistence";

@@ -65,10 +65,12 @@ public final class Launcher {
   }
 
   /** Runs {@code cartwheel init}, and returns once all its nodes serve. */
-  public InitCluster startFromInit(int members, int gateways) throws IOException {
+  public InitCluster startFromInit(int members, int gateways, List<String> initOptions)
+      throws IOException {
     progress.accept("the cluster from init starts");
     build();
     InitCluster cluster = new InitCluster(command, startup, links, members, gateways);
+    initOptions.forEach(cluster::addInitOption);
     cluster.start();
     return cluster;
   }

@@ -20,6 +20,12 @@ record OtherServers(Sandbox sandbox, Startup startup) {
   private static final String INFINISPAN_READY = "All nodes own all keys.";
   private static final int PEER_PORT_OFFSET = 10_000;
 
+  /**
+   * One for each client of a load. A worker of Kvrocks blocks while its write is synced, so only as
+   * many writes as there are workers can share a sync.
+   */
+  private static final int SYNCING_WORKERS = 50;
+
   Servers start(Deployment deployment) throws IOException {
     if (deployment.equals(Deployment.INFINISPAN)) {
       return infinispan(deployment.nodes());
@@ -39,7 +45,8 @@ record OtherServers(Sandbox sandbox, Startup startup) {
       for (int port : ports) {
         Path data = Files.createDirectory(directory.resolve("data-" + port));
         List<String> words =
-            new ArrayList<>(deployment.isKvrocks() ? kvrocks() : redis(deployment.fsync()));
+            new ArrayList<>(
+                deployment.isKvrocks() ? kvrocks(deployment.fsync()) : redis(deployment.fsync()));
         words.addAll(
             List.of(
                 "--port", Integer.toString(port), "--bind", "127.0.0.1", "--dir", data.toString()));
@@ -72,10 +79,18 @@ record OtherServers(Sandbox sandbox, Startup startup) {
     return words;
   }
 
-  /** With one worker for each core. */
-  private static List<String> kvrocks() {
-    String workers = Integer.toString(Runtime.getRuntime().availableProcessors());
-    return List.of(KVROCKS, "--workers", workers, "--log-dir", "stdout");
+  private static List<String> kvrocks(String fsync) {
+    boolean syncs = fsync.equals(Deployment.KVROCKS_SYNCED.fsync());
+    int workers = syncs ? SYNCING_WORKERS : Runtime.getRuntime().availableProcessors();
+    List<String> words =
+        new ArrayList<>(
+            List.of(KVROCKS, "--workers", Integer.toString(workers), "--log-dir", "stdout"));
+    if (syncs) {
+      // With group sync, a replica syncs once before each acknowledgement, and not for each write.
+      words.addAll(
+          List.of("--rocksdb.write_options.sync", "yes", "--replication-group-sync", "yes"));
+    }
+    return words;
   }
 
   /** Clients get the leader's port, which saves etcd a hop. */
