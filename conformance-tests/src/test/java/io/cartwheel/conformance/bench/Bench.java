@@ -167,6 +167,8 @@ public final class Bench {
               progress,
               home);
       case "gateway" -> new RecommendedSetup(options, sandbox, launcher, commit, progress, home);
+      case "uses" -> new UseComparison(options, launcher, progress);
+      case "durability" -> new LikeForLike(options, launcher, progress);
       case "growth" -> new Growth(options, launcher, progress);
       case "consistency" -> new ConsistencyCosts(options, sandbox, launcher, progress);
       case "failover" -> new Failover(options, sandbox, home, progress);
@@ -197,8 +199,9 @@ public final class Bench {
     String redis = sandbox.run(List.of("redis-server", "--version"), ASK_MILLIS);
     return String.format(
         Locale.ROOT,
-        "%s, Cartwheel %s on Java %s, redis-server %s, %d cores, %s %s. Servers and clients share the"
-            + " machine. CPU time leaves out the JIT compilers; `JIT %%` is their share of all CPU time.",
+        "%s, Cartwheel %s on Java %s, redis-server %s, %d cores, %s %s. Servers and clients share"
+            + " the machine. CPU time leaves out the JIT compilers; `JIT %%` is their share of all"
+            + " CPU time.",
         now("yyyy-MM-dd HH:mm"),
         revision(sandbox),
         Runtime.version(),

@@ -12,6 +12,7 @@ import io.cartwheel.conformance.bench.failover.Trial;
 import io.cartwheel.conformance.bench.load.Application;
 import io.cartwheel.conformance.bench.load.Callers;
 import io.cartwheel.conformance.bench.load.Capacity;
+import io.cartwheel.conformance.bench.uses.Uses;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -30,8 +31,8 @@ import picocli.CommandLine.Option;
       "       deploy/bin/bench micro [PATTERN ...]      pieces of the code, by JMH; see micro -h"
     },
     description =
-        "%nStarts clusters and redis-servers on this machine, one after the other, measures them, and"
-            + " stops them. Prints a report and writes it to a folder, with plots.%n",
+        "%nStarts clusters and redis-servers on this machine, one after the other, measures them,"
+            + " and stops them. Prints a report and writes it to a folder, with plots.%n",
     footer = BenchCommandLine.ABOUT_PARTS)
 final class BenchCommandLine {
   static final String ABOUT_PARTS =
@@ -57,6 +58,10 @@ final class BenchCommandLine {
       queues        BullMQ, Sidekiq and Celery, beside Redis with its append-only file and two replicas
       gateway       the cluster that cartwheel init writes: commands, scripts, pipelines, one client and
                     BullMQ, at one gateway and at several; beside eventual keys at a member, Redis and Kvrocks
+      uses          one table of everyday uses on small and large keys, the worst first: that cluster at a
+                    gateway and at a member, beside Redis and Kvrocks under the first --promises
+      durability    SET in that cluster, beside Redis, Kvrocks and etcd under each of --promises; says what
+                    each setup promises
       growth        that cluster as it grows to 6 and 9 members: their CPU time and packets per command,
                     beside three members with more event loops; SET of eventual and of transactional keys
       consistency   each consistency level beside etcd, and the longest wait after a kill
@@ -99,8 +104,8 @@ final class BenchCommandLine {
       description =
           "of throughput, latency, coordination, fsync, versions, moves, footprint (these),"
               + " engines, commands, collections, transactions, applications, queues, gateway,"
-              + " growth, consistency, failover, cache, hitrates, json, production, tls, peers,"
-              + " large, maintenance")
+              + " uses, durability, growth, consistency, failover, cache, hitrates, json,"
+              + " production, tls, peers, large, maintenance")
   private List<String> only;
 
   @Option(
@@ -182,6 +187,25 @@ final class BenchCommandLine {
   private List<String> applications;
 
   @Option(
+      names = "--uses",
+      paramLabel = "U",
+      split = ",",
+      description =
+          "the rows of that part, such as get,zadd-large; zadd means both sizes, and a wrong name"
+              + " lists all (all)")
+  private List<String> uses;
+
+  @Option(
+      names = "--promises",
+      paramLabel = "P",
+      split = ",",
+      description =
+          "when the peers of uses and durability acknowledge a write: majority, once two copies"
+              + " are synced; master, once one is; everysec, before any is, as Cartwheel then does"
+              + " too (all)")
+  private List<String> promises;
+
+  @Option(
       names = "--connections",
       paramLabel = "C",
       split = ",",
@@ -205,7 +229,9 @@ final class BenchCommandLine {
       names = "--fsync",
       paramLabel = "MODE",
       split = ",",
-      description = "when those of the first part sync: everysec, always, no (all)")
+      description =
+          "when those of the first part sync: everysec, always, no (all); gateway takes the first,"
+              + " which must not be no")
   private List<String> fsync;
 
   @Option(
@@ -288,6 +314,8 @@ final class BenchCommandLine {
         parts(),
         choices("--engines", engines, ENGINES, ENGINES),
         chosen("--applications", applications, Application.values(), Application::label),
+        Uses.named(choices("--uses", uses, Uses.names(), Uses.names())),
+        chosen("--promises", promises, Promise.values(), Promise::word),
         connections.stream().map(Callers::new).toList(),
         nodes,
         gateways,

@@ -6,6 +6,7 @@ import io.cartwheel.conformance.bench.load.Callers;
 import io.cartwheel.conformance.bench.load.Workload;
 import io.cartwheel.conformance.bench.server.Deployment;
 import io.cartwheel.conformance.bench.server.Launcher;
+import io.cartwheel.conformance.bench.uses.Use;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -16,6 +17,8 @@ import java.util.List;
  * @param parts names of experiments
  * @param engines that one part compares
  * @param applications that one part runs
+ * @param uses the rows of one part's table
+ * @param promises under which Cartwheel and its peers are compared
  * @param callers how the applications connect
  * @param nodes sizes of clusters
  * @param gateways of the recommended setup
@@ -42,6 +45,8 @@ record BenchOptions(
     List<String> parts,
     List<String> engines,
     List<Application> applications,
+    List<Use> uses,
+    List<Promise> promises,
     List<Callers> callers,
     List<Integer> nodes,
     int gateways,
@@ -92,6 +97,8 @@ record BenchOptions(
           "applications",
           "queues",
           "gateway",
+          "uses",
+          "durability",
           "growth",
           "consistency",
           "failover",

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.conformance.bench.Arguments.WrongUsageException;
+import io.cartwheel.conformance.bench.uses.Use;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -28,6 +29,8 @@ class BenchOptionsTest {
         "--nodes 1,x",
         "--seconds 0",
         "--seconds 1e3",
+        "--uses get,frob",
+        "--promises all",
         "--fsync never"
       })
   void wrongWords_areToldWithWhatIsAllowed(String words) {
@@ -52,7 +55,7 @@ class BenchOptionsTest {
             .results()
             .map(option -> option.group(1) + (option.group(2) == null ? "" : " 1"))
             .toList();
-    assertEquals(26, options.size());
+    assertEquals(28, options.size());
     for (String option : options) {
       // A number is wrong for some, but none is unknown.
       try {
@@ -86,6 +89,21 @@ class BenchOptionsTest {
     assertFalse(parse("--quick").parts().contains("footprint"));
     assertTrue(parse("--quick --only latency").thorough());
     assertTrue(parse("--rounds 1").parts().contains("footprint"));
+  }
+
+  @Test
+  void uses_areChosenByName_withOrWithoutTheirSize() {
+    assertEquals(
+        List.of("get", "hget-large", "zadd-small", "zadd-large"),
+        parse("--uses zadd,get,hget-large").uses().stream().map(Use::name).toList());
+  }
+
+  @Test
+  void firstPromise_isThatOfTheDefaultSetup() {
+    assertEquals(List.of(), parse("--only uses").promises().getFirst().initOptions());
+    assertEquals(
+        List.of("--fsync=everysec"),
+        parse("--promises everysec").promises().getFirst().initOptions());
   }
 
   @Test

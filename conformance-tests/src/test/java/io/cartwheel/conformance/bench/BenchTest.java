@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.conformance.bench.uses.Use;
+import io.cartwheel.conformance.bench.uses.Uses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,8 +32,6 @@ class BenchTest {
   @TempDir Path directory;
 
   private final Map<String, String> variables = new HashMap<>();
-
-  private record Ended(int code, String output) {}
 
   private Ended run(String words) throws Exception {
     Process process = start(words);
@@ -61,29 +61,18 @@ class BenchTest {
     return Files.readString(directory.resolve("printed"));
   }
 
-  private void assertHasRows(Ended ended, String... names) {
-    assertEquals(0, ended.code, ended.output);
-    for (String name : names) {
-      assertTrue(ended.output.contains("\n| " + name + " "), name + " is missing: " + ended.output);
-    }
-  }
-
   @Test
   void smallestRun_printsItsTablesAndLeavesNothingBehind() throws Exception {
     Path out = directory.resolve("out");
     Ended ended =
         run(
-            "--quick --only throughput,coordination,engines --engines mvstore --nodes 1 --seconds 0.1 --keys 500 --rounds 1"
-                + " --out "
+            "--quick --only throughput,coordination,engines --engines mvstore --nodes 1 --seconds"
+                + " 0.1 --keys 500 --rounds 1 --out "
                 + out);
-    assertHasRows(
-        ended,
-        "redis-server, AOF everysec",
-        "1 node, fsync everysec",
-        "reads at any node",
-        "mvstore");
-    assertTrue(ended.output.endsWith("are in " + out + "\n"), ended.output);
-    assertTrue(ended.output.contains(Files.readString(out.resolve("report.md"))), ended.output);
+    ended.assertHasRows(
+        "redis-server, AOF everysec", "1 node, fsync everysec", "reads at any node", "mvstore");
+    assertTrue(ended.output().endsWith("are in " + out + "\n"), ended.output());
+    assertTrue(ended.output().contains(Files.readString(out.resolve("report.md"))), ended.output());
     assertTrue(Files.exists(out.resolve("throughput-100.png")));
     assertFalse(Files.exists(out.resolve("data")));
   }
@@ -92,27 +81,26 @@ class BenchTest {
   void allParts_meetNoErrorsThoughNodesAreKilled() throws Exception {
     Ended ended =
         run("--quick --seconds 0.5 --keys 1000 --rates 200 --out " + directory.resolve("out"));
-    assertHasRows(
-        ended,
+    ended.assertHasRows(
         "3 nodes, fsync everysec, one killed: later",
         "writes at the first owner",
         "3 nodes, fsync always",
         "3 nodes, fsync always, durable-replicas 1",
         "3 nodes, fsync everysec, one just killed");
-    assertFalse(ended.output.contains("100.0000 %"), "clients never met: " + ended.output);
+    assertFalse(ended.output().contains("100.0000 %"), "clients never met: " + ended.output());
   }
 
   @Test
   void latency_isAlsoMeasuredWhileNodesCompactAndExchangeRows() throws Exception {
     Ended ended =
         run(
-            "--only latency --nodes 3 --seconds 1 --keys 2000 --value-bytes 2000 --rates 2000 --out "
+            "--only latency --nodes 3 --seconds 1 --keys 2000 --value-bytes 2000 --rates 2000 --out"
+                + " "
                 + directory.resolve("out"));
-    assertHasRows(
-        ended,
+    ended.assertHasRows(
         "3 nodes, fsync everysec, during compactions",
         "3 nodes, fsync everysec, during a Merkle exchange");
-    assertFalse(ended.output.contains("there is no figure"), ended.output);
+    assertFalse(ended.output().contains("there is no figure"), ended.output());
   }
 
   @Test
@@ -121,15 +109,15 @@ class BenchTest {
         run(
             "--only footprint,large --nodes 1 --seconds 0.1 --keys 1000 --rounds 1 --out "
                 + directory.resolve("out"));
-    assertHasRows(ended, "up to", "2000 connections, P16", "SET P16", "SET, Zipf, P1", "4 at once");
+    ended.assertHasRows("up to", "2000 connections, P16", "SET P16", "SET, Zipf, P1", "4 at once");
   }
 
   @Test
   void maintenance_timesEachProcedure_withoutErrorsAtClients() throws Exception {
     Ended ended = run("--only maintenance --data small --keys 2000 --rates 20" + briefly());
 
-    assertHasRows(ended, "backup", "restart after a kill", "refill", "join", "restore");
-    assertTrue(ended.output.contains("**Estimate:**"), ended.output);
+    ended.assertHasRows("backup", "restart after a kill", "refill", "join", "restore");
+    assertTrue(ended.output().contains("**Estimate:**"), ended.output());
   }
 
   @Test
@@ -137,7 +125,7 @@ class BenchTest {
     Ended ended =
         run("--only transactions --seconds 0.2 --rounds 1 --out " + directory.resolve("out"));
 
-    assertHasRows(ended, "RPUSH and INCR, both keys shared", "RPUSH, and SET of a new key");
+    ended.assertHasRows("RPUSH and INCR, both keys shared", "RPUSH, and SET of a new key");
   }
 
   @Test
@@ -145,25 +133,25 @@ class BenchTest {
     Ended ended = failover("killed");
 
     // This master restarts empty before the Sentinels give it up, and its replicas follow it.
-    assertTrue(figure(ended, "killed: Redis, defaults", 1) > 0, ended.output);
+    assertTrue(ended.figure("killed: Redis, defaults", 1) > 0, ended.output());
   }
 
   @Test
   void failover_afterAPause_findsOutages() throws Exception {
     Ended ended = failover("paused");
 
-    assertTrue(figure(ended, "paused: Redis, WAIT", 2) >= 5, ended.output);
+    assertTrue(ended.figure("paused: Redis, WAIT", 2) >= 5, ended.output());
   }
 
   @Test
   void failover_afterACut_findsOutages() throws Exception {
     Ended ended = failover("cut off");
 
-    assertHasRows(ended, "cut off: Redis, WAIT, down after 1 s");
+    ended.assertHasRows("cut off: Redis, WAIT, down after 1 s");
     // A cut stops the clients on the side without a master, or without a quorum.
-    assertTrue(figure(ended, "cut off: Redis, defaults", 2) >= 5, ended.output);
-    assertTrue(figure(ended, "cut off: Cartwheel, Sentinel", 3) >= 5, ended.output);
-    assertTrue(figure(ended, "cut off: Cartwheel, gateway", 3) >= 5, ended.output);
+    assertTrue(ended.figure("cut off: Redis, defaults", 2) >= 5, ended.output());
+    assertTrue(ended.figure("cut off: Cartwheel, Sentinel", 3) >= 5, ended.output());
+    assertTrue(ended.figure("cut off: Cartwheel, gateway", 3) >= 5, ended.output());
   }
 
   /** Runs the trials of one fault, in which Cartwheel must lose nothing. */
@@ -173,18 +161,10 @@ class BenchTest {
             "--only failover --outage 6 --rounds 1 --faults %s --out %s"
                 .formatted(fault.replace(' ', '-'), directory.resolve("out")));
     for (String way : List.of("Sentinel", "gateway", "recommended setup")) {
-      assertTrue(figure(ended, fault + ": Cartwheel, " + way, 0) > 0, ended.output);
-      assertEquals(0, figure(ended, fault + ": Cartwheel, " + way, 1), ended.output);
+      assertTrue(ended.figure(fault + ": Cartwheel, " + way, 0) > 0, ended.output());
+      assertEquals(0, ended.figure(fault + ": Cartwheel, " + way, 1), ended.output());
     }
     return ended;
-  }
-
-  /** The first number in a cell; the figures of a row count from 0. */
-  private static double figure(Ended ended, String row, int column) {
-    String line =
-        ended.output.lines().filter(it -> it.startsWith("| " + row)).findFirst().orElseThrow();
-    String cell = line.split("\\|", -1)[column + 2].strip();
-    return Double.parseDouble(cell.replaceAll(",| .*", ""));
   }
 
   @Test
@@ -194,7 +174,7 @@ class BenchTest {
             "--only tls --nodes 1 --value-bytes 100 --seconds 0.1 --rounds 1 --out "
                 + directory.resolve("out"));
 
-    assertHasRows(ended, "SET P1, 100 bytes", "GET P16, 100 bytes");
+    ended.assertHasRows("SET P1, 100 bytes", "GET P16, 100 bytes");
   }
 
   @Test
@@ -204,7 +184,7 @@ class BenchTest {
             "--only commands --nodes 1 --seconds 0.02 --keys 300 --rounds 1 --out "
                 + directory.resolve("out"));
 
-    assertHasRows(ended, "SET, P1", "INCR, P16", "EVAL, P1", "HGETALL, P16", "LPUSH, P16");
+    ended.assertHasRows("SET, P1", "INCR, P16", "EVAL, P1", "HGETALL, P16", "LPUSH, P16");
   }
 
   @Test
@@ -214,8 +194,8 @@ class BenchTest {
             "--against 42c4515d --nodes 1 --seconds 0.02 --keys 300 --rounds 2 --out "
                 + directory.resolve("out"));
 
-    assertHasRows(ended, "SET, P1", "EVAL, P1", "LPUSH, P16");
-    assertTrue(ended.output.contains("against commit 42c4515d"), ended.output);
+    ended.assertHasRows("SET, P1", "EVAL, P1", "LPUSH, P16");
+    assertTrue(ended.output().contains("against commit 42c4515d"), ended.output());
     assertEquals(new Ended(2, "cartwheel: unknown commit 'nope'\n"), run("--against nope"));
   }
 
@@ -225,13 +205,11 @@ class BenchTest {
     Ended ended =
         run("--only applications --nodes 1 --seconds 0.02 --keys 300 --rounds 1 --out " + out);
 
-    assertHasRows(ended, "sessions", "limiter", "queue", "leaderboard", "ycsb-a", "ycsb-b");
-    assertHasRows(ended, "reliable-queue", "hot-pages");
-    assertHasRows(
-        ended,
-        "redis-server, AOF everysec, 50 connections",
-        "1 node, fsync everysec, 1 connection");
-    assertTrue(ended.output.contains("Kvrocks"), ended.output);
+    ended.assertHasRows("sessions", "limiter", "queue", "leaderboard", "ycsb-a", "ycsb-b");
+    ended.assertHasRows("reliable-queue", "hot-pages");
+    ended.assertHasRows(
+        "redis-server, AOF everysec, 50 connections", "1 node, fsync everysec, 1 connection");
+    assertTrue(ended.output().contains("Kvrocks"), ended.output());
     assertTrue(Files.exists(out.resolve("applications-share.png")));
   }
 
@@ -239,10 +217,11 @@ class BenchTest {
   void delay_slowsDownBothBuildsOfAComparison() throws Exception {
     Ended ended =
         run(
-            "--against cc8aa438 --only applications --applications hot-pages --connections 1 --nodes 3 --delay 25 --keys 300"
+            "--against cc8aa438 --only applications --applications hot-pages --connections 1"
+                + " --nodes 3 --delay 25 --keys 300"
                 + briefly());
 
-    assertHasRows(ended, "hot-pages, 1 connection", "commit", "checkout");
+    ended.assertHasRows("hot-pages, 1 connection", "commit", "checkout");
     assertEachCallerAwaitsARoundTrip(ended, "commit|checkout", 2);
   }
 
@@ -250,21 +229,20 @@ class BenchTest {
   private static void assertEachCallerAwaitsARoundTrip(Ended ended, String rowPattern, int rows) {
     List<String> rates =
         Pattern.compile("(?m)^\\| (?:" + rowPattern + ") +\\| +([\\d,]+)")
-            .matcher(ended.output)
+            .matcher(ended.output())
             .results()
             .map(row -> row.group(1))
             .toList();
-    assertEquals(rows, rates.size(), ended.output);
+    assertEquals(rows, rates.size(), ended.output());
     rates.forEach(
-        rate -> assertTrue(Integer.parseInt(rate.replace(",", "")) <= 1_000, ended.output));
+        rate -> assertTrue(Integer.parseInt(rate.replace(",", "")) <= 1_000, ended.output()));
   }
 
   @Test
   void gateway_standsBesideAMember() throws Exception {
     Ended ended = run("--only gateway --gateways 2 --keys 300" + briefly());
 
-    assertHasRows(
-        ended,
+    ended.assertHasRows(
         "SET",
         "GET",
         "HSET",
@@ -282,6 +260,35 @@ class BenchTest {
   }
 
   @Test
+  void uses_allSucceedOnCartwheel_andARefusalIsNamed() throws Exception {
+    Ended ended = run("--only uses --keys 300 --warm-up 0.1" + briefly());
+
+    ended.assertHasRows(Uses.all().stream().map(Use::name).toArray(String[]::new));
+    for (Use use : Uses.all()) {
+      assertTrue(ended.figure(use.name() + " ", 0) > 0, ended.output());
+      assertTrue(ended.figure(use.name() + " ", 1) > 0, ended.output());
+    }
+    assertTrue(ended.figure("set ", 2) > 0, ended.output());
+    assertTrue(ended.output().contains("`json-get-small`, Redis: ERR unknown"), ended.output());
+  }
+
+  @Test
+  void durability_hasEachPeerBesideItsLike() throws Exception {
+    Ended ended = run("--only durability --keys 300 --warm-up 0.1" + briefly());
+
+    ended.assertHasRows(
+        "Redis, always, WAITAOF",
+        "Redis, always, async replicas",
+        "Redis, everysec, async replicas",
+        "Cartwheel, always, at a gateway",
+        "Cartwheel, everysec, at a member");
+    // A lone WAITAOF would wait for the replicas' heartbeat, and allow one write a second.
+    String oneClient =
+        ended.output().substring(ended.output().indexOf("| majority: SET, one client"));
+    assertTrue(new Ended(0, oneClient).figure("Redis, always, WAITAOF", 0) > 3, ended.output());
+  }
+
+  @Test
   void growth_countsThePacketsOfEachSizeAndLevel() throws Exception {
     // A second spans several heartbeats, so the idle packets can be subtracted.
     Ended ended =
@@ -289,22 +296,22 @@ class BenchTest {
             "--only growth --keys 300 --warm-up 0.1 --seconds 1 --rounds 1 --out "
                 + directory.resolve("out"));
 
-    assertHasRows(ended, "SET", "GET", "HSET", "two-key script", "3 members", "6 members");
-    assertHasRows(ended, "3 members, 3 times the loops", "eventual, 50 clients");
-    assertTrue(figure(ended, "9 members", 1) > figure(ended, "3 members", 1), ended.output);
+    ended.assertHasRows("SET", "GET", "HSET", "two-key script", "3 members", "6 members");
+    ended.assertHasRows("3 members, 3 times the loops", "eventual, 50 clients");
+    assertTrue(ended.figure("9 members", 1) > ended.figure("3 members", 1), ended.output());
     // A lone client shares no packet: a lock round and a commit, against one round of copies.
-    assertEquals(12, figure(ended, "transactional, one client", 1), 3, ended.output);
-    assertEquals(6, figure(ended, "eventual, one client", 1), 2, ended.output);
+    assertEquals(12, ended.figure("transactional, one client", 1), 3, ended.output());
+    assertEquals(6, ended.figure("eventual, one client", 1), 2, ended.output());
   }
 
   @Test
   void delay_liesBetweenAGatewayAndItsMember() throws Exception {
     Ended ended = run("--only gateway --gateways 1 --delay 25 --keys 300" + briefly());
 
-    assertHasRows(ended, "SET");
-    String withoutPipelines = ended.output.substring(0, ended.output.indexOf("| SET, P16"));
+    ended.assertHasRows("SET");
+    String withoutPipelines = ended.output().substring(0, ended.output().indexOf("| SET, P16"));
     assertEachCallerAwaitsARoundTrip(
-        new Ended(ended.code, withoutPipelines), "transactional, at a gateway", 7);
+        new Ended(ended.code(), withoutPipelines), "transactional, at a gateway", 7);
   }
 
   @Test
@@ -313,8 +320,7 @@ class BenchTest {
         run(
             "--only queues --against 42c4515d --libraries bullmq,sidekiq --nodes 1 --jobs 50"
                 + briefly());
-    assertHasRows(
-        ended,
+    ended.assertHasRows(
         "bullmq, concurrency 24",
         "sidekiq, concurrency 1",
         "redis-server, AOF everysec, 2 async replicas",
@@ -323,30 +329,23 @@ class BenchTest {
 
   @Test
   void cacheAndJson_runWithoutErrors() throws Exception {
-    assertHasRows(
-        run("--only cache,hitrates,json --nodes 1 --keys 1000" + briefly()),
-        "full cache, new keys",
-        "Zipf with scans",
-        "JSON.SET, P1",
-        "JSON.GET, P16");
+    run("--only cache,hitrates,json --nodes 1 --keys 1000" + briefly())
+        .assertHasRows("full cache, new keys", "Zipf with scans", "JSON.SET, P1", "JSON.GET, P16");
   }
 
   @Test
   void consistencyLevels_meetNoErrorsThoughANodeIsKilled() throws Exception {
-    assertHasRows(
-        run("--only consistency --keys 300" + briefly()),
-        "transactional",
-        "linearizable",
-        "linearizable, from the kill on");
+    run("--only consistency --keys 300" + briefly())
+        .assertHasRows("transactional", "linearizable", "linearizable, from the kill on");
   }
 
   @Test
   void production_fillsTheCaches_andFindsThePausesOfTheChosenCollector() throws Exception {
     variables.put("CARTWHEEL_JAVA_OPTS", "-Xmx256m -XX:+UseG1GC");
     Ended ended = run("--only production --value-bytes 4000 --rates 100 --duration 10" + briefly());
-    assertHasRows(ended, "kill and restart", "resident MB");
+    ended.assertHasRows("kill and restart", "resident MB");
     // The report names only the longest pause, which may be a collection or a step of marking.
-    assertTrue(ended.output.matches("(?s).*Using G1.* G1(Collect|Pause).*"), ended.output);
+    assertTrue(ended.output().matches("(?s).*Using G1.* G1(Collect|Pause).*"), ended.output());
   }
 
   private String briefly() {
@@ -372,15 +371,15 @@ class BenchTest {
   @Test
   void load_canComeAtAFixedRate() throws Exception {
     Ended ended = run("load --rate 300,400 --seconds 0.5 --keys 100 --nodes 1 --no-redis");
-    assertHasRows(ended, "300 per second", "400 per second");
+    ended.assertHasRows("300 per second", "400 per second");
   }
 
   @Test
   void microBenchmarks_allRun() throws Exception {
     Ended ended = run("micro . -f 0 -wi 0 -i 1 -r 1ms -foe true");
-    assertEquals(0, ended.code, ended.output);
+    assertEquals(0, ended.code(), ended.output());
     for (String name : List.of("RowBenchmark.mergeNewer", "RespCodecBenchmark.decodeSet")) {
-      assertTrue(ended.output.contains(name + " "), ended.output);
+      assertTrue(ended.output().contains(name + " "), ended.output());
     }
   }
 
@@ -388,8 +387,8 @@ class BenchTest {
   void wrongUsage_isOneLineAndCodeTwo() throws Exception {
     for (String words : List.of("--frob", "load --frob", "--out " + directory)) {
       Ended ended = run(words);
-      assertEquals(2, ended.code, ended.output);
-      assertTrue(ended.output.matches("cartwheel: .*; allowed: .*\n"), ended.output);
+      assertEquals(2, ended.code(), ended.output());
+      assertTrue(ended.output().matches("cartwheel: .*; allowed: .*\n"), ended.output());
     }
   }
 }

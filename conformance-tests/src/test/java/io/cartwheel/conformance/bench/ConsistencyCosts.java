@@ -1,9 +1,7 @@
 package io.cartwheel.conformance.bench;
 
-import io.cartwheel.conformance.bench.RedisBenchmark.Run;
 import io.cartwheel.conformance.bench.RedisBenchmark.Work;
 import io.cartwheel.conformance.bench.load.Capacity;
-import io.cartwheel.conformance.bench.load.EtcdClient;
 import io.cartwheel.conformance.bench.load.Latencies;
 import io.cartwheel.conformance.bench.load.OpenLoop;
 import io.cartwheel.conformance.bench.load.Workload;
@@ -17,8 +15,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** One keyspace for each consistency level in one cluster, beside etcd; then a node is killed. */
@@ -39,8 +35,8 @@ record ConsistencyCosts(
     report.text(
         "Three nodes, and "
             + Figure.whole(options.keys())
-            + " keys for each level. 50 connections to one node, or to etcd's leader over gRPC, each send one command at a time."
-            + " `linearizable` and etcd sync every write."
+            + " keys for each level. 50 connections to one node, or to etcd's leader over gRPC,"
+            + " each send one command at a time. `linearizable` and etcd sync every write."
             + (Launcher.hasEtcd() ? "" : " etcd is left out, because it is not installed."));
     try (Servers cluster = launcher.start(CLUSTER)) {
       for (String level : LEVELS) {
@@ -95,45 +91,16 @@ record ConsistencyCosts(
       report.table(sets.measure());
       return;
     }
-    List<EtcdClient> clients = new ArrayList<>();
     try (Servers etcd = launcher.start(Deployment.ETCD)) {
-      while (clients.size() < Capacity.CONNECTIONS) {
-        clients.add(new EtcdClient(etcd.ports().get(0)));
-      }
-      sets.add(
-          Deployment.ETCD.name(),
-          etcd,
-          options.warmUpMillis(),
-          millis -> put(etcd, clients, millis));
+      EtcdPuts puts =
+          new EtcdPuts(
+              etcd,
+              new Workload(options.keys(), options.valueBytes().get(0)),
+              Capacity.CONNECTIONS);
+      sets.add(Deployment.ETCD.name(), etcd, options.warmUpMillis(), puts);
       report.table(sets.measure());
       report.text(sets.compare(LEVELS.get(LEVELS.size() - 1), Deployment.ETCD.name()));
-    } finally {
-      for (EtcdClient client : clients) {
-        client.close();
-      }
     }
-  }
-
-  private Run put(Servers etcd, List<EtcdClient> clients, long millis) throws IOException {
-    Workload workload = options.workload();
-    CpuMeter cpu = new CpuMeter(etcd);
-    long begunNanos = System.nanoTime();
-    List<Callable<Long>> connections = new ArrayList<>();
-    for (EtcdClient client : clients) {
-      connections.add(() -> {
-        long puts = 0;
-        do {
-          client.put(
-              Workload.key(ThreadLocalRandom.current().nextInt(options.keys())),
-              workload.nextValue());
-          puts++;
-        } while (System.nanoTime() - begunNanos < TimeUnit.MILLISECONDS.toNanos(millis));
-        return puts;
-      });
-    }
-    long puts = Parallel.run(connections).stream().mapToLong(Long::longValue).sum();
-    return new Run(
-        puts * 1e9 / (System.nanoTime() - begunNanos), (double) cpu.totalMicros() / puts, puts);
   }
 
   /** All levels meet the same kill, on connections of their own. */
