@@ -42,6 +42,9 @@ public final class FrontMetrics {
           counter("connections.rejected", "connections of clients that were refused"),
           counter("connections.closed-output", "connections closed because clients did not read"),
           counter("connections.closed-query", "connections closed because clients sent too much"),
+          counter(
+              "connections.closed-reply",
+              "connections closed because a long reply could not be completed"),
           counter("connections.evicted", "connections closed because memory was short"),
           counter(
               "connections.shed", "connections closed because the node was cut off or stopping"),
@@ -70,6 +73,7 @@ public final class FrontMetrics {
   public final Counter connectionsRejected;
   public final Counter connectionsClosedOutput;
   public final Counter connectionsClosedQuery;
+  public final Counter connectionsClosedReply;
   public final Counter connectionsEvicted;
   public final Counter connectionsShed;
   public final Counter connectionsAbandoned;
@@ -104,6 +108,7 @@ public final class FrontMetrics {
     connectionsRejected = registry.counter("connections.rejected");
     connectionsClosedOutput = registry.counter("connections.closed-output");
     connectionsClosedQuery = registry.counter("connections.closed-query");
+    connectionsClosedReply = registry.counter("connections.closed-reply");
     connectionsEvicted = registry.counter("connections.evicted");
     connectionsShed = registry.counter("connections.shed");
     connectionsAbandoned = registry.counter("connections.abandoned");

@@ -29,6 +29,7 @@ final class Connection {
 
   private static final String EVICTED = "connections.evicted";
   private static final String CLOSED_STALLED = "connections.closed-output";
+  private static final String CLOSED_REPLY = "connections.closed-reply";
   private static final long EVICTION_NANOS = 2_000_000_000;
 
   /** With tiny excerpts, a command fetches several times. */
@@ -51,6 +52,7 @@ final class Connection {
   private final long shedBefore;
   private final long evictedBefore;
   private final long closedStalledBefore;
+  private final long closedReplyBefore;
   private final long closedSubscribersBefore;
   private boolean open = true;
 
@@ -114,6 +116,7 @@ final class Connection {
     this.shedBefore = node.total("connections.shed");
     this.evictedBefore = node.total(EVICTED);
     this.closedStalledBefore = node.total(CLOSED_STALLED);
+    this.closedReplyBefore = node.total(CLOSED_REPLY);
     this.closedSubscribersBefore = node.total(CLOSED_SUBSCRIBERS);
     this.delayNanos = delayNanos;
     SimulatedNode.ServerProcess process = node.process();
@@ -293,7 +296,9 @@ final class Connection {
     Call oldest = pending.isEmpty() ? null : pending.element().call;
     if (onMessage != null && node.total(CLOSED_SUBSCRIBERS) > closedSubscribersBefore) {
       return Disconnect.MISSED_MESSAGES;
-    } else if (oldest != null && received.size() > 0 && simulation.mayLoseReply(oldest)) {
+    } else if (oldest != null
+        && node.total(CLOSED_REPLY) > closedReplyBefore
+        && simulation.mayLoseReply(oldest)) {
       return oldest.words.get(0).equals("MGET") ? Disconnect.LOST_VALUES : Disconnect.LOST_PAGES;
     } else if (node.total("connections.shed") > shedBefore) {
       return Disconnect.CUT_OFF;

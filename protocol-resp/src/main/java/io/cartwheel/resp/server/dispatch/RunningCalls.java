@@ -183,6 +183,7 @@ final class RunningCalls implements PendingCall.Host, ReadOrder.Host {
       connection.evict(bytes);
     }
     if (call.isItem() && reply instanceof Reply.Error error && !isDropped) {
+      connection.services().frontMetrics().connectionsClosedReply.inc();
       connection.breakOff("was promised more values than could be read: " + error.text());
     }
     settle(call, State.ANSWERED, reply, bytes);

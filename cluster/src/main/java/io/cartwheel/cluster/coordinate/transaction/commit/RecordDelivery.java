@@ -244,7 +244,7 @@ public final class RecordDelivery extends Operation {
 
     /** A partition's first owner counts its keys, so it gets the rows at once. */
     private boolean mayWait(NodeName to, BulkMessages.Part part) {
-      return merges.makeQuorumsWithout(to)
+      return merges.leaveOut(to)
           && shard.ring().isOutside()
           && shard.health().isWhole()
           && !shard.ring().owners(part.partition()).committed().getFirst().equals(to);

@@ -153,10 +153,18 @@ final class AttemptCommit implements RecordSender.Listener, RecordDelivery.Liste
     record = built;
     executor.delivered().tell(attempt.witnesses());
     if (early != EarlyMergeRule.NO_MERGE && !workspace.hasScanLock()) {
-      state.merges.plan(attempt, built, move != null, early == EarlyMergeRule.KEEP_LOCKS);
+      state.merges.plan(
+          attempt, built, move != null, early == EarlyMergeRule.KEEP_LOCKS, isContended());
     }
     sender = new RecordSender(shard, attempt, built, state.merges, rule, this);
     sender.start();
+  }
+
+  private boolean isContended() {
+    long now = shard.time().machineNanos();
+    return !state.plan.isShared()
+        && members.stream()
+            .anyMatch(one -> executor.contention().isAnyContended(one.request().keys(), now));
   }
 
   private CommitRecord record() {
