@@ -154,17 +154,17 @@ final class AttemptCommit implements RecordSender.Listener, RecordDelivery.Liste
     executor.delivered().tell(attempt.witnesses());
     if (early != EarlyMergeRule.NO_MERGE && !workspace.hasScanLock()) {
       state.merges.plan(
-          attempt, built, move != null, early == EarlyMergeRule.KEEP_LOCKS, isContended());
+          attempt, built, move != null, early == EarlyMergeRule.KEEP_LOCKS, hasHotKey());
     }
     sender = new RecordSender(shard, attempt, built, state.merges, rule, this);
     sender.start();
   }
 
-  private boolean isContended() {
-    long now = shard.time().machineNanos();
-    return !state.plan.isShared()
-        && members.stream()
-            .anyMatch(one -> executor.contention().isAnyContended(one.request().keys(), now));
+  private boolean hasHotKey() {
+    return shard.ring().isOutside()
+        && executor
+            .contention()
+            .onCommit(members.getFirst().request().keys(), shard.time().machineNanos());
   }
 
   private CommitRecord record() {

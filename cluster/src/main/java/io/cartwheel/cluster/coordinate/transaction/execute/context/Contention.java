@@ -14,10 +14,18 @@ public final class Contention {
   /** Lasting contention costs one wasted attempt in this time. */
   private static final long MEMORY_NANOS = 2_000_000_000;
 
+  /** A key that this node writes so often may well be wanted by other nodes too. */
+  private static final long HOT_NANOS = 200_000_000;
+
   private final long[] untilNanos = new long[ENTRIES];
 
   /** The hash of the key that a shared batch has last left behind. */
   private final int[] leftBehind = new int[ENTRIES];
+
+  /** The hash of the key that was last committed, and until when another commit finds it hot. */
+  private final int[] committed = new int[ENTRIES];
+
+  private final long[] hotUntilNanos = new long[ENTRIES];
 
   public Contention() {
     Arrays.fill(untilNanos, Long.MIN_VALUE);
@@ -45,6 +53,20 @@ public final class Contention {
       }
     }
     return false;
+  }
+
+  /**
+   * Notes a commit of these keys; returns whether this node has just committed one of them before.
+   */
+  public synchronized boolean onCommit(Collection<Key> keys, long nowNanos) {
+    boolean isHot = false;
+    for (Key key : keys) {
+      int entry = entryOf(key);
+      isHot |= committed[entry] == key.hashCode() && nowNanos - hotUntilNanos[entry] < 0;
+      committed[entry] = key.hashCode();
+      hotUntilNanos[entry] = nowNanos + HOT_NANOS;
+    }
+    return isHot;
   }
 
   private static int entryOf(Key key) {
