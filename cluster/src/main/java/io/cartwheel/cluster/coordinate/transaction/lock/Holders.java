@@ -111,6 +111,7 @@ final class Holders {
 
   private final RequestShard shard;
   private final Promises promises;
+  private final LoanRetirements retirements = new LoanRetirements();
   private final AwaitedNodes awaited;
   private final OverdraftBudget<Attempt> budget;
   private final Map<RequestId, Holder> holders = new LinkedHashMap<>();
@@ -393,7 +394,7 @@ final class Holders {
     if (loan == null) {
       free(List.of(held));
     } else {
-      loan.retire(() -> free(List.of(held)));
+      retirements.add(loan, () -> free(List.of(held)));
     }
   }
 

@@ -27,6 +27,11 @@ public final class ExecutorMemory {
   /** An attempt takes from the pool in steps of this size. */
   private static final int STEP_BYTES = 16 << 10;
 
+  /**
+   * A running command takes about twice this for each key, and the total counts the limit twice.
+   */
+  private static final int COMMAND_BYTES_PER_KEY = 1_024;
+
   private final NodeMemory total;
   private final long limitBytes;
   private final ArrayDeque<Consumer<Account>> waiting = new ArrayDeque<>();
@@ -46,6 +51,11 @@ public final class ExecutorMemory {
 
   public long limitBytes() {
     return limitBytes;
+  }
+
+  /** Whether one command may use so many keys. Its drafts count only once it has ended. */
+  public boolean fitsCommand(int keys) {
+    return (long) keys * COMMAND_BYTES_PER_KEY <= limitBytes;
   }
 
   public Account open() {

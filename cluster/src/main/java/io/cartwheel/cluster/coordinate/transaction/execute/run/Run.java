@@ -136,6 +136,9 @@ public final class Run<R> implements TransactionRun<R> {
     boolean isOnLoop = !needsWorker && loop().inLoop();
     boolean hasTooManyKeys = isOnLoop && keys.size() > Turns.KEYS;
     needsWorker |= hasTooManyKeys;
+    if (keys.size() > Turns.KEYS && !executor.memory().fitsCommand(keys.size())) {
+      workspace.abort(Abort.of(Abort.Cause.TOO_LARGE));
+    }
     Result<T> result = null;
     if (!isAborted()
         && !hasTooManyKeys
