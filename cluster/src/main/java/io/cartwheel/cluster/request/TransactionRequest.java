@@ -36,7 +36,7 @@ public record TransactionRequest<R>(
   public static final Failure BLOCKED = new Failure.Busy("a key is blocked");
 
   /**
-   * A transaction that declares more keys, or has a thread, shares no batch with unrelated ones.
+   * A transaction with up to so many keys, and no thread, counts as one member of a shared batch.
    */
   public static final int MAX_SHARED_KEYS = 4;
 

@@ -43,7 +43,7 @@ public final class NodeName implements Comparable<NodeName> {
 
   @Override
   public int compareTo(NodeName other) {
-    return value.compareTo(other.value);
+    return this == other ? 0 : value.compareTo(other.value);
   }
 
   @Override

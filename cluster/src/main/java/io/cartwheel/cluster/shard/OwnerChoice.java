@@ -289,6 +289,10 @@ public final class OwnerChoice {
       Owners owners, Predicate<NodeName> isExcluded, Set<NodeName> silent) {
     Predicate<NodeName> hasAllKeys =
         owner -> health.isReachable(owner) && health.hasFetched(owner, owners.partition());
+    NodeName first = owners.first();
+    if (hasAllKeys.test(first) && !isExcluded.test(first) && countPenalty(first, silent) == 0) {
+      return first;
+    }
     Predicate<NodeName> mayCount =
         owners.committed().stream().anyMatch(hasAllKeys) ? hasAllKeys : health::isReachable;
     NodeName best = null;

@@ -10,6 +10,7 @@ import io.cartwheel.cluster.message.TransactionMessages.Wound;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
@@ -168,8 +169,11 @@ class SharedBatchTest extends GatewayFixture {
     assertBatches(3, 0);
     assertEquals(3, executor.count("transaction.shared-on-several-keys"));
     at(executor).expect("MGET a b f", "*3 $2 -2 $1 1 $1 4");
-    assertEquals("+OK", amongBystanders("MSET c 1 d 2 e 3 f 4 g 5", 2).reply());
-    assertEquals(3, executor.count("transaction.shared-on-several-keys"));
+    String sixteen =
+        IntStream.range(0, 16).mapToObj(i -> " many" + i + " 1").collect(Collectors.joining());
+    assertEquals("+OK", amongBystanders("MSET" + sixteen, 2).reply());
+    assertEquals("+OK", amongBystanders("MSET c 1" + sixteen, 2).reply());
+    assertEquals(4, executor.count("transaction.shared-on-several-keys"));
   }
 
   @Test

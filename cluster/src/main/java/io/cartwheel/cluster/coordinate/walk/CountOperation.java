@@ -98,13 +98,15 @@ public final class CountOperation extends Operation implements Calls.TimedAnswer
    * move.
    */
   private boolean awaitsFirstOwner(Owners owners) {
+    if (shard.ring().keyspaces().leastCopies() >= owners.copies()) {
+      return false;
+    }
     NodeName first = owners.committed().get(0);
     boolean isUnreported =
         !shard.health().hasFetched(first, owners.partition())
             && shard.ring().completeness().lag().awaitsReports(owners.partition());
     return (isUnreported || counting.contains(first))
         && shard.health().isReachable(first)
-        && shard.ring().keyspaces().all().stream().anyMatch(one -> one.n() < owners.copies())
         && deadline.leftNanos() > 2 * shard.settings().replicaTimeoutNanos();
   }
 

@@ -70,7 +70,9 @@ final class HiddenCounts implements RowListener, RowSurvey.Surveyor {
       return held;
     }
     List<KeyCount> hidden = ofPartition.keys.live(nowMillis);
-    return held.stream().map(all -> minus(all, hidden)).filter(rest -> rest.live() > 0).toList();
+    return hidden.isEmpty()
+        ? held
+        : held.stream().map(all -> minus(all, hidden)).filter(rest -> rest.live() > 0).toList();
   }
 
   private static KeyCount minus(KeyCount all, List<KeyCount> hidden) {

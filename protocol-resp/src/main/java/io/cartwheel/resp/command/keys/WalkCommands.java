@@ -75,7 +75,9 @@ final class WalkCommands {
         new KeyspaceScan.Part(call.database(), 0, 0, call.services().scope())
             .firstPage()
             .accepting(ANY_TYPE, key -> true)
-            .withPrefix(pattern.literalPrefix());
+            .withPrefix(pattern.literalPrefix())
+            // So the keys without the prefix do not fill the pages.
+            .matching(_ -> true);
     return new Plan.Task(done -> {
       KeyCollector keys = new KeyCollector(call::onCollected, pattern::matches, done);
       KeyspaceScan.walk(

@@ -35,6 +35,9 @@ final class BatchSharing {
   /** A batch that spans owner sets takes a third round trip, which must save so many batches. */
   private static final int SPANNED_ROUTES = 4;
 
+  /** A transaction that declares more keys has enough to fill its own messages. */
+  private static final int MAX_KEYS = 16;
+
   /**
    * What the parts of a shared batch have in common.
    *
@@ -125,7 +128,7 @@ final class BatchSharing {
     for (Member<?> member : members) {
       TransactionRequest<?> request = member.request();
       if (request.keys().isEmpty()
-          || request.keys().size() > TransactionRequest.MAX_SHARED_KEYS
+          || request.keys().size() > MAX_KEYS
           || request.thread() != null
           || request.w() != w) {
         return null;
@@ -171,8 +174,8 @@ final class BatchSharing {
     int from = 0;
     int members = 0;
     for (int i = 0; i < parts.size(); i++) {
-      int more = parts.get(i).members().size();
-      if (maxMembers.isExceededBy(members + more)) {
+      int more = weightOf(parts.get(i));
+      if (i > from && maxMembers.isExceededBy(members + more)) {
         start(route, parts.subList(from, i));
         from = i;
         members = 0;
@@ -180,6 +183,15 @@ final class BatchSharing {
       members += more;
     }
     start(route, parts.subList(from, parts.size()));
+  }
+
+  /** A member with many keys counts as several, so that the record still fits one chunk. */
+  private static int weightOf(Part part) {
+    int weight = 0;
+    for (Member<?> member : part.members()) {
+      weight += Math.ceilDiv(member.request().keys().size(), TransactionRequest.MAX_SHARED_KEYS);
+    }
+    return weight;
   }
 
   private void start(Route route, List<Part> parts) {
