@@ -169,10 +169,12 @@ class SharedBatchTest extends GatewayFixture {
     assertBatches(3, 0);
     assertEquals(3, executor.count("transaction.shared-on-several-keys"));
     at(executor).expect("MGET a b f", "*3 $2 -2 $1 1 $1 4");
-    String sixteen =
-        IntStream.range(0, 16).mapToObj(i -> " many" + i + " 1").collect(Collectors.joining());
-    assertEquals("+OK", amongBystanders("MSET" + sixteen, 2).reply());
-    assertEquals("+OK", amongBystanders("MSET c 1" + sixteen, 2).reply());
+    assertEquals("+OK", amongBystanders("MSET c 1 d 2 e 3 f 4 g 5", 2).reply());
+    assertEquals(4, executor.count("transaction.shared-on-several-keys"));
+    String seventeen =
+        IntStream.range(0, 17).mapToObj(i -> " many" + i + " 1").collect(Collectors.joining());
+    at(executor).send("INCR beside");
+    at(executor).expect("MSET" + seventeen, "+OK");
     assertEquals(4, executor.count("transaction.shared-on-several-keys"));
   }
 

@@ -15,6 +15,9 @@ final class BatchPacing {
   /** A round that takes longer waits for a lock, a slow owner or a long link. */
   private static final long MAX_ROUND_MILLIS = 10;
 
+  /** So many fill their own packets, and a longer wait would leave the members idle. */
+  private static final int ENOUGH_BATCHES = 16;
+
   private final RequestShard shard;
   private final Runnable startBatches;
   private long round;
@@ -29,13 +32,20 @@ final class BatchPacing {
     this.startBatches = startBatches;
   }
 
-  /** Starts the waiting batches at the end of this turn, or of the one in which the round ends. */
-  void onFirstWaiting() {
-    long leftMillis = isInRound ? MAX_ROUND_MILLIS - shard.time().waitedMillis(begunNanos) : 0;
-    if (leftMillis > 0) {
-      timer = shard.loop().schedule(leftMillis, this::endRound);
-    } else {
-      startAtTurnEnd();
+  /**
+   * One more batch waits, so many in all. They start at the end of this turn, or of the one in
+   * which the round ends.
+   */
+  void onWaiting(int batches) {
+    if (batches == 1) {
+      long leftMillis = isInRound ? MAX_ROUND_MILLIS - shard.time().waitedMillis(begunNanos) : 0;
+      if (leftMillis > 0) {
+        timer = shard.loop().schedule(leftMillis, this::endRound);
+      } else {
+        startAtTurnEnd();
+      }
+    } else if (batches == ENOUGH_BATCHES) {
+      endRound();
     }
   }
 

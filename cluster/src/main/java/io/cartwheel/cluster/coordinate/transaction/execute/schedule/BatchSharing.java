@@ -70,9 +70,7 @@ final class BatchSharing {
 
   void startAtTurnEnd(Supplier<Part> part) {
     gathered.add(part);
-    if (gathered.size() == 1) {
-      pacing.onFirstWaiting();
-    }
+    pacing.onWaiting(gathered.size());
   }
 
   private void startGathered() {
