@@ -4,6 +4,7 @@ import io.cartwheel.cluster.environment.Backoff;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.LargeTransfers;
@@ -14,6 +15,7 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -181,7 +183,7 @@ final class HintDispatcher {
       if (!large.contains(entry)) {
         reading++;
         long addition = sender.addition(entry);
-        ports.rows().read(entry, row -> onRead(entry, row, addition));
+        read(entry, row -> onRead(entry, row, addition));
       }
     }
     if (hasCapacity() && mayDeliver()) {
@@ -239,7 +241,13 @@ final class HintDispatcher {
   /** Reads the row again for each attempt, so that no queued row stays on the heap. */
   private void readLarge(LargeTransfers.Attempt attempt) {
     long addition = sender.addition(attempt.entry());
-    ports.rows().read(attempt.entry(), stored -> sendLarge(attempt, stored, addition));
+    read(attempt.entry(), stored -> sendLarge(attempt, stored, addition));
+  }
+
+  /** A row can be newer than its hint, and come from a transaction that has yet to commit. */
+  private void read(EntryId entry, Consumer<StoredRow> reader) {
+    RowStore rows = ports.rows();
+    rows.read(entry, row -> rows.whenCommitted(entry, () -> reader.accept(row)));
   }
 
   private void sendLarge(LargeTransfers.Attempt attempt, StoredRow stored, long addition) {

@@ -195,7 +195,9 @@ final class PeerMerges {
     private StoredRow merge(KeyedRow sent, StoredRow ours) {
       Row theirs = rebuilt(sent, ours.row());
       StoredRow merged = ours.merge(theirs);
-      isOverloaded |= rows.refusesMerge(ours.row(), merged.row());
+      isOverloaded |=
+          sent.sizeBytes() > RowComparison.LARGE_BYTES
+              && rows.refusesMerge(ours.row(), merged.row());
       lacksSpace |=
           ring.health().isDiskLow(ring.self())
               && DiskNeeds.addsData(sent.entry(), merged.row(), ours.row());

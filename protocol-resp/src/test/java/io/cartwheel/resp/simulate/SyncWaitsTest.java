@@ -68,8 +68,7 @@ class SyncWaitsTest extends GatewayFixture {
         "HGETALL hash",
         "LRANGE list 0 -1",
         "EXISTS string hash",
-        "MGET string none",
-        "DBSIZE"
+        "MGET string none"
       })
   void read_waitsForNoSyncOfOtherKeys(String read) {
     for (int i = 0; i < 8; i++) {

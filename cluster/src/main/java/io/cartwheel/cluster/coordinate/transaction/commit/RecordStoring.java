@@ -13,6 +13,7 @@ import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Share;
+import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.storage.Durability;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -42,6 +43,7 @@ record RecordStoring(
         isNew
             && !parts.isEmpty()
             && !Confirmations.isOwnersCopy(asked)
+            && !mayBeCopiedAtOnce(parts)
             && (!asked.toDisk() || areHiddenUntilSynced(parts));
     if (mayMergeEarly && areOfThisShard(parts)) {
       confirmWhenStored(record, () -> {});
@@ -89,6 +91,15 @@ record RecordStoring(
     Share own = shard.share();
     return parts.stream()
         .allMatch(part -> Share.shardOf(part.partition(), own.shards()) == own.shard());
+  }
+
+  /** Rows leave for other sites, and for a partition's next owner, as soon as they are staged. */
+  private boolean mayBeCopiedAtOnce(List<Part> parts) {
+    Ring ring = shard.ring();
+    return ring.table() == null
+        || ring.sites().isLinked()
+        || ring.keyspaceChange().isUnderWay()
+        || !parts.stream().allMatch(part -> ring.owners(part.partition()).isSettled());
   }
 
   private boolean areHiddenUntilSynced(List<Part> parts) {

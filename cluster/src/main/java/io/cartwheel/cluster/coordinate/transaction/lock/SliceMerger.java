@@ -28,8 +28,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges the rows of committed transactions, and ends their locks with the last slice. On the
- * shard's loop only.
+ * Merges the rows of commit records, and ends their locks with the last slice. On the shard's loop
+ * only.
  */
 final class SliceMerger {
   private final RequestShard shard;

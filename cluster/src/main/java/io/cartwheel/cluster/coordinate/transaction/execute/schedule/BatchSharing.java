@@ -24,8 +24,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts the new batches of one turn, and combines those that would send messages to the same nodes
- * into a {@link SharedBatch}. On its shard's loop only.
+ * Starts the new batches of one turn, or of one wait of {@link BatchPacing}, and combines those
+ * that would send messages to the same nodes into a {@link SharedBatch}. On its shard's loop only.
  */
 @NullMarked
 final class BatchSharing {
