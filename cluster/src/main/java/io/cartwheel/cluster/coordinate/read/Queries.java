@@ -85,12 +85,14 @@ public final class Queries {
 
   /**
    * The queries of a group share a read-check, so their keys must have the same quorums. An {@link
-   * ExactReadCheck} of several keys would wait until none is written; probes need none.
+   * ExactReadCheck} of several keys would wait until none is written, so it takes on no further
+   * key; probes need none.
    */
   private boolean widens(Pending next, Pending first) {
     return next.route == Route.COORDINATOR
         && first.route == Route.COORDINATOR
         && ((isProbe(first) && isProbe(next))
+            || next.entries().equals(first.entries())
             || !shard.ring().keyspaces().isStrict(first.entries().getFirst()))
         && shard.ring().keyspaces().areAlike(first.entries(), next.entries());
   }
