@@ -65,10 +65,13 @@ record NodeBudgets(
     return memory.newBudget(MemoryUse.ELEMENTS, parts(limits, PARTS / 2));
   }
 
-  /** The most for the siblings of one key. A row is copied several times between disk and peer. */
+  /**
+   * The most for the siblings of one key: a seventh of the heap, by default. A row is copied
+   * several times between disk and peer.
+   */
   static long ofSiblings(NodeSettings.Limits limits) {
     return Math.max(
-        limits.waitingBytes() / 3, ClusterLimits.rowLimitBytes(limits.maxValueSizeBytes()));
+        limits.waitingBytes() / 21 * 8, ClusterLimits.rowLimitBytes(limits.maxValueSizeBytes()));
   }
 
   /** The transport's share. */

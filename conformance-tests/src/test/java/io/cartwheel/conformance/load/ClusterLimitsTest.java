@@ -80,7 +80,11 @@ class ClusterLimitsTest {
   void siblingsBeyondTheirTotalSize_holdUpNoOtherKey_andAPlainSetResolvesThem() throws Exception {
     try (FaultyCluster faulty =
         FaultyCluster.prepare(
-            3, TestCluster.EVENTUAL, "keyspaces.default.r=1", "keyspaces.default.w=1")) {
+            3,
+            TestCluster.EVENTUAL,
+            "keyspaces.default.r=1",
+            "keyspaces.default.w=1",
+            "max-value-size=18mb")) {
       faulty.members().forEach(node -> node.withJvmOption("-Xmx" + HEAP_MEGABYTES + "m"));
       faulty.startAll();
       FaultyCluster.awaitCurrent(faulty.cluster());
@@ -94,11 +98,12 @@ class ClusterLimitsTest {
       for (int i = 0; i < 6; i++) {
         assertEquals("+OK", faulty.node(i / 2).ask("SET", "small" + i, "v"));
       }
-      // Four of these values are just within an eighth of the heap, and six are beyond it.
+      // Four of these values are just within a seventh of the heap, and six are beyond it.
       for (int i = 0; i < 6; i++) {
         try (RawClient writer = faulty.node(i / 2).connect(PROMPT_MILLIS)) {
           String reply =
-              writer.call("SET", "large", Integer.toString(i).repeat(15 << 20), "CONTEXT", token);
+              writer.call(
+                  "SET", "large", Integer.toString(i).repeat(18_000 << 10), "CONTEXT", token);
           assertFalse(reply.startsWith("-"), reply);
         }
       }
