@@ -6,6 +6,7 @@ import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.LargeTransfers;
 import io.cartwheel.cluster.version.Row;
@@ -244,10 +245,16 @@ final class HintDispatcher {
     read(attempt.entry(), stored -> sendLarge(attempt, stored, addition));
   }
 
-  /** A row can be newer than its hint, and come from a transaction that has yet to commit. */
+  /**
+   * A row can be newer than its hint, and come from a record that is not stored yet. Other rows
+   * must leave a node whose engine has stalled.
+   */
   private void read(EntryId entry, Consumer<StoredRow> reader) {
     RowStore rows = ports.rows();
-    rows.read(entry, row -> rows.whenCommitted(entry, () -> reader.accept(row)));
+    Keyspace keyspace = ports.shard().ring().keyspaces().of(entry);
+    boolean awaitsCommit = keyspace.isStrict() || keyspace.fsync() == Keyspace.Fsync.ALWAYS;
+    rows.read(
+        entry, awaitsCommit ? row -> rows.whenCommitted(entry, () -> reader.accept(row)) : reader);
   }
 
   private void sendLarge(LargeTransfers.Attempt attempt, StoredRow stored, long addition) {

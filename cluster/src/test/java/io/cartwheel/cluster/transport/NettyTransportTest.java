@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.Counter;
 import io.cartwheel.cluster.environment.EventLoop.Phase;
+import io.cartwheel.cluster.message.AdminMessages.Checkpoint;
 import io.cartwheel.cluster.message.AdminMessages.CheckpointTold;
 import io.cartwheel.cluster.message.Control.Heartbeat;
 import io.cartwheel.cluster.message.MergeMessages.Merge;
@@ -133,6 +134,26 @@ class NettyTransportTest {
   }
 
   @Test
+  void replies_leaveWithThoseThatTheirTurnsCommitReleases() throws Exception {
+    SocketNode a = nodes.start("a");
+    SocketNode b = nodes.start("b");
+    SocketNode.dial(a, b);
+    SocketNode.awaitLinked(a, b);
+    CompletableFuture<Long> atRelease = new CompletableFuture<>();
+    NettyEventLoop loop = a.loops.loop(0);
+    Counter sent = a.metrics.counter("transport.bytes.sent");
+
+    loop.execute(() -> {
+      long before = sent.getCount();
+      a.links.send(0, b.name, new CheckpointTold(0, 1));
+      loop.atTurnEnd(Phase.RELEASE, () -> atRelease.complete(sent.getCount() - before));
+    });
+
+    assertEquals(0, atRelease.get(5, TimeUnit.SECONDS));
+    SocketNode.await("it arrives", () -> b.arrived.size() == 1);
+  }
+
+  @Test
   void messagesOfOneTurn_leaveWithItAndNotBefore() throws Exception {
     SocketNode a = nodes.start("a");
     SocketNode b = nodes.start("b");
@@ -146,7 +167,7 @@ class NettyTransportTest {
     loop.execute(() -> {
       long before = sent.getCount();
       for (int i = 0; i < 10; i++) {
-        a.links.send(0, b.name, new CheckpointTold(i << Message.SHARD_BITS, 1));
+        a.links.send(0, b.name, new Checkpoint(i << Message.SHARD_BITS, 1));
       }
       loop.execute(() -> beforeTheEnd.complete(sent.getCount() - before));
       loop.atTurnEnd(Phase.COMMIT, () -> atCommit.complete(sent.getCount() - before));
