@@ -6,7 +6,7 @@ import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.ring.EntryId;
-import io.cartwheel.cluster.ring.Keyspace;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.LargeTransfers;
 import io.cartwheel.cluster.version.Row;
@@ -246,15 +246,20 @@ final class HintDispatcher {
   }
 
   /**
-   * A row can be newer than its hint, and come from a record that is not stored yet. Other rows
-   * must leave a node whose engine has stalled.
+   * A row can be newer than its hint, and come from a record that is not stored yet. The staged
+   * rows of eventual keys must still leave a node whose engine has stalled.
    */
   private void read(EntryId entry, Consumer<StoredRow> reader) {
     RowStore rows = ports.rows();
-    Keyspace keyspace = ports.shard().ring().keyspaces().of(entry);
-    boolean awaitsCommit = keyspace.isStrict() || keyspace.fsync() == Keyspace.Fsync.ALWAYS;
     rows.read(
-        entry, awaitsCommit ? row -> rows.whenCommitted(entry, () -> reader.accept(row)) : reader);
+        entry,
+        row -> {
+          if (ports.shard().ring().keyspaces().of(entry).isStrict()) {
+            rows.whenCommitted(entry, () -> reader.accept(row));
+          } else {
+            rows.whenCommitted(id -> Key.of(id).equals(Key.of(entry)), () -> reader.accept(row));
+          }
+        });
   }
 
   private void sendLarge(LargeTransfers.Attempt attempt, StoredRow stored, long addition) {

@@ -75,7 +75,9 @@ class HousekeepingTest extends GatewayFixture {
   void script_walksTwiceForManyPatterns_andReadsAheadInALoop() {
     startWithKeys(Consistency.TRANSACTIONAL);
     ask("MSET", "taken:w10:a", 1, "taken:w2:b", 1);
-    double oneWalk = costs(List.of(), "KEYS", "taken:none:*").get(Cost.BATCHES);
+    String onePattern = "return #redis.call('KEYS', 'taken:none:*')";
+    // About half of this is the script's transaction, so three walks would exceed the limit.
+    double oneWalk = costs(List.of("0"), "EVAL", onePattern, 0).get(Cost.BATCHES);
     String patterns =
         "local n = 0 for i = 32, 1, -1 do n = n + #redis.call('KEYS', 'taken:w' .. i .. ':*') end return n";
 
@@ -83,8 +85,8 @@ class HousekeepingTest extends GatewayFixture {
     Map<Cost, Double> loop =
         costs(List.of("2"), "EVAL", SCAN_LOOP + "return #scan('MATCH', 'taken:*')", 0);
 
-    assertTrue(many.get(Cost.BATCHES) <= 2 * oneWalk, many + " against " + oneWalk);
-    assertTrue(loop.get(Cost.BATCHES) <= 2 * oneWalk, loop + " against " + oneWalk);
+    assertTrue(many.get(Cost.BATCHES) <= 1.6 * oneWalk, many + " against " + oneWalk);
+    assertTrue(loop.get(Cost.BATCHES) <= 1.6 * oneWalk, loop + " against " + oneWalk);
   }
 
   @ParameterizedTest(name = "transaction.max-memory {0}")

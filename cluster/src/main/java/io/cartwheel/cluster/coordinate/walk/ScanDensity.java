@@ -1,7 +1,6 @@
 package io.cartwheel.cluster.coordinate.walk;
 
 import io.cartwheel.cluster.request.Coordinator.ScanRequest;
-import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -25,12 +24,11 @@ public final class ScanDensity {
     estimate = found;
   }
 
-  /** Null unless the latest page has looked for the same keys. */
+  /** Null unless the latest page has counted the same kind of keys. */
   @Nullable Estimate estimateFor(ScanRequest request) {
     boolean isSimilar =
         latest != null
             && latest.database() == request.database()
-            && Arrays.equals(latest.prefix(), request.prefix())
             && (latest.names() == null) == (request.names() == null);
     return isSimilar ? estimate : null;
   }

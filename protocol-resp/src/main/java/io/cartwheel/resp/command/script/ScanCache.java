@@ -46,7 +46,11 @@ final class ScanCache {
     ScanRequest first = stretchFor(request);
     if (!reachesEndOfRing && request.from() == nextPosition) {
       int limit = Math.max(request.limit(), readAheadKeys);
-      append(cluster.apply(first.startingAt(nextPosition, limit)));
+      // Only a probe lets the keys without the prefix fill its page.
+      boolean isProbe = request.names() == null && readAheadKeys == 0;
+      append(
+          cluster.apply(
+              first.startingAt(nextPosition, limit).matching(isProbe ? null : _ -> true)));
       readAheadKeys = Math.min(2 * limit, MAX_READ_AHEAD_KEYS);
     }
     return pageFor(request);

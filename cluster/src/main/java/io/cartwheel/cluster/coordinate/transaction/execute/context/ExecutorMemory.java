@@ -32,6 +32,9 @@ public final class ExecutorMemory {
    */
   private static final int COMMAND_BYTES_PER_KEY = 1_024;
 
+  /** Any heap has room for the drafts of such a command, however low the limit is set. */
+  private static final int LEAST_COMMAND_BYTES = 16 << 20;
+
   private final NodeMemory total;
   private final long limitBytes;
   private final ArrayDeque<Consumer<Account>> waiting = new ArrayDeque<>();
@@ -55,7 +58,7 @@ public final class ExecutorMemory {
 
   /** Whether one command may use so many keys. Its drafts count only once it has ended. */
   public boolean fitsCommand(int keys) {
-    return (long) keys * COMMAND_BYTES_PER_KEY <= limitBytes;
+    return (long) keys * COMMAND_BYTES_PER_KEY <= Math.max(limitBytes, LEAST_COMMAND_BYTES);
   }
 
   public Account open() {
