@@ -45,7 +45,10 @@ record RecordStoring(
             && !Confirmations.isOwnersCopy(asked)
             && !mayBeCopiedAtOnce(parts)
             && (!asked.toDisk() || areHiddenUntilSynced(parts));
-    if (mayMergeEarly && areOfThisShard(parts)) {
+    // A member merges its own rows on the record's confirmation, which an unsynced merge would
+    // delay.
+    boolean mayShareBatch = asked.toDisk() || shard.health().gateways().contains(from);
+    if (mayMergeEarly && mayShareBatch && areOfThisShard(parts)) {
       confirmWhenStored(record, () -> {});
       merge(parts);
     } else if (mayMergeEarly && asked.toDisk()) {
