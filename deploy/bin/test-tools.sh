@@ -23,6 +23,7 @@ check_tools_for() { # stage
   has micromamba || [ -x "$home/.cartwheel/servers/redis-$redis_version/bin/redis-server" ] ||
     recommend "micromamba from conda-forge, which installs Redis $redis_version for comparisons"
   case "$1" in
+    slow) [ -x /usr/sbin/nft ] || recommend nftables nftables ;;
     compatibility)
       has tclsh8.6 || require Tcl tcl8.6
       [ -x /usr/bin/prometheus-redis-exporter ] || recommend redis_exporter prometheus-redis-exporter
