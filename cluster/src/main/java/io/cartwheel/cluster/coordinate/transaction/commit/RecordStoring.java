@@ -45,8 +45,7 @@ record RecordStoring(
             && !Confirmations.isOwnersCopy(asked)
             && !mayBeCopiedAtOnce(parts)
             && (!asked.toDisk() || areHiddenUntilSynced(parts));
-    // A member merges its own rows on the record's confirmation, which an unsynced merge would
-    // delay.
+    // With a member as executor, an unsynced record's shared batch can cost more packets.
     boolean mayShareBatch = asked.toDisk() || shard.health().gateways().contains(from);
     if (mayMergeEarly && mayShareBatch && areOfThisShard(parts)) {
       confirmWhenStored(record, () -> {});
