@@ -158,7 +158,7 @@ make_class_archive() ( # archive
   { echo 1000 >/proc/self/oom_score_adj; } 2>/dev/null
   # Without the user's options, which may choose another collector.
   plain_java "${java_flags[@]}" -XX:+UseSerialGC -XX:ArchiveClassesAtExit="$partial" -Xlog:disable -cp "$lib/*" \
-    io.cartwheel.server.TrialRun >/dev/null 2>&1
+    io.cartwheel.server.trial.TrialRun >/dev/null 2>&1
   status=$?
   [ "$status" -lt 128 ] || { rm -f "$partial"; exit 1; }
   [ "$status" = 0 ] || : >"$partial"

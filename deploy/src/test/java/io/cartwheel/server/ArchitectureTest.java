@@ -9,7 +9,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.cartwheel.cluster.coordinate.transaction.Participants;
+import io.cartwheel.cluster.eviction.Evictor;
+import io.cartwheel.cluster.handoff.Handoff;
+import io.cartwheel.cluster.node.admin.RingView;
+import io.cartwheel.cluster.replica.ReplicaService;
+import io.cartwheel.cluster.replica.rows.disk.Disk;
+import io.cartwheel.cluster.ring.Member;
+import io.cartwheel.server.settings.SettingValues;
 import io.cartwheel.server.support.NeutralLocale;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -90,6 +101,81 @@ class ArchitectureTest {
                     call.getTarget()
                         .getFullName()
                         .matches("java\\.(util|time)\\.\\w+\\.(get|set|system)Default.*")))
+        .check(HOUSE);
+  }
+
+  /** Everybody else is given the implementation for its role. */
+  @Test
+  void fewClassesAskForTheRoleOfTheirNode() {
+    assertEquals(
+        Set.of(
+            // These read the settings, and choose the wiring.
+            "DryRun",
+            "InheritedSocket",
+            "NodeRole",
+            "NodeSettingsMapper",
+            "ServicePasswords",
+            "SettingConstraints",
+            "SettingValues",
+            "Settings",
+            "Units",
+            // These tell clients and operators what kind of node they have reached.
+            "ClusterStatus",
+            "Dismissal",
+            "FrontEnd",
+            "GatewayRules",
+            "PeerProtection",
+            "PlanPreview",
+            "ReportProbe",
+            "Reports",
+            "RingView",
+            "SecretGuard",
+            "Shedding",
+            "StateGauges",
+            "WaitCommands"),
+        callersOfIsGateway(RingView.class, SettingValues.class));
+  }
+
+  /** Of these, only NodeRing and Handshake ask it of their own node. */
+  @Test
+  void fewClassesAskWhetherAPeerIsAGateway() {
+    assertEquals(
+        Set.of(
+            "Acceptor",
+            "AcceptorHandshake",
+            "Dialer",
+            "GatewayRules",
+            "GrantedLeases",
+            "Handshake",
+            "InfoSections",
+            "Machines",
+            "Members",
+            "MembershipEvents",
+            "NettyTransport",
+            "NodeRing",
+            "SecurityChange",
+            "SettingsOffer"),
+        callersOfIsGateway(Member.class));
+  }
+
+  private static Set<String> callersOfIsGateway(Class<?>... owners) {
+    return HOUSE.stream()
+        .flatMap(type -> type.getCodeUnitAccessesFromSelf().stream())
+        .filter(access -> access.getName().equals("isGateway"))
+        .filter(access -> Stream.of(owners).anyMatch(access.getTargetOwner()::isAssignableTo))
+        .map(access -> access.getOriginOwner().getName().replaceAll(".*\\.|\\$.*", ""))
+        .collect(Collectors.toSet());
+  }
+
+  @Test
+  void gatewayIsWiredWithoutAReplica() {
+    noClasses()
+        .that()
+        .resideInAnyPackage("io.cartwheel.cluster.node", "io.cartwheel.cluster.node.gateway")
+        .should()
+        .dependOnClassesThat()
+        .belongToAnyOf(
+            ReplicaService.class, Disk.class, Participants.class, Handoff.class, Evictor.class)
         .check(HOUSE);
   }
 

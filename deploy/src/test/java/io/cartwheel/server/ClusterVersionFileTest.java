@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.format.StoredVersion;
+import io.cartwheel.server.process.ClusterVersionFile;
 import io.cartwheel.server.support.UserError;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.server.process.Server;
 import io.cartwheel.server.settings.SettingSources;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -10,6 +10,7 @@ import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
+import io.cartwheel.server.process.DryRun;
 import io.cartwheel.server.settings.FileSettings;
 import io.cartwheel.server.settings.Settings;
 import java.io.IOException;

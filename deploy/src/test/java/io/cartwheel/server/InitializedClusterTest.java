@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 import io.cartwheel.cluster.transport.tls.TlsMetrics;
 import io.cartwheel.server.client.NodeClient;
 import io.cartwheel.server.client.ServerUrl;
+import io.cartwheel.server.process.Server;
 import io.cartwheel.server.settings.FileSettings;
 import io.cartwheel.server.settings.Settings;
 import java.io.IOException;

@@ -13,6 +13,7 @@ import io.cartwheel.server.install.InstallRequest;
 import io.cartwheel.server.install.Installer;
 import io.cartwheel.server.install.Machine;
 import io.cartwheel.server.install.ServiceManager;
+import io.cartwheel.server.process.DryRun;
 import io.cartwheel.server.settings.ConfigFile;
 import io.cartwheel.server.settings.FileSettings;
 import io.cartwheel.server.settings.Settings;

@@ -3,6 +3,7 @@ package io.cartwheel.server;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.cartwheel.server.process.Server;
 import io.cartwheel.server.settings.Settings;
 import java.io.BufferedReader;
 import java.io.IOException;

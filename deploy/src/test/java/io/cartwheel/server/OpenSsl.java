@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /** Certificates and keys as operators make them. {@code ca} has issued all but the foreign ones. */
-record OpenSsl(Path directory) {
+public record OpenSsl(Path directory) {
   private static final String SCRIPT =
       """
       ec="-newkey ec -pkeyopt ec_paramgen_curve:P-256"
@@ -46,7 +46,7 @@ record OpenSsl(Path directory) {
       openssl pkcs8 -topk8 -in node.key -passout pass:pw -out encrypted.key
       """;
 
-  static OpenSsl makeIn(Path directory) throws IOException, InterruptedException {
+  public static OpenSsl makeIn(Path directory) throws IOException, InterruptedException {
     Process shell =
         new ProcessBuilder("sh", "-ec", SCRIPT)
             .directory(directory.toFile())
@@ -57,7 +57,7 @@ record OpenSsl(Path directory) {
     return new OpenSsl(directory);
   }
 
-  String path(String file) {
+  public String path(String file) {
     return directory.resolve(file).toString();
   }
 }

@@ -1,9 +1,10 @@
 package io.cartwheel.server;
 
 import io.cartwheel.cluster.metric.Metric;
-import io.cartwheel.cluster.node.NodeMetrics;
+import io.cartwheel.cluster.node.admin.NodeMetrics;
 import io.cartwheel.cluster.state.Condition;
 import io.cartwheel.resp.metrics.FrontMetrics;
+import io.cartwheel.server.config.ConfigNames;
 import io.cartwheel.server.monitoring.PrometheusName;
 import io.cartwheel.server.monitoring.StateGauges;
 import io.cartwheel.server.settings.Setting;

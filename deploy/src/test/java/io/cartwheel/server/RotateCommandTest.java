@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.server.client.FakeTlsNode;
+import io.cartwheel.server.process.DryRun;
 import io.cartwheel.server.settings.FileSettings;
 import io.cartwheel.server.settings.Settings;
 import io.cartwheel.server.setup.OpenDirectory;

@@ -8,6 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.membership.stored.DirectoryOwner;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.server.process.Preflight;
+import io.cartwheel.server.process.Server;
+import io.cartwheel.server.process.StoredNames;
 import io.cartwheel.server.settings.Settings;
 import io.cartwheel.server.support.UserError;
 import io.cartwheel.storage.DataDirectory;
@@ -120,12 +123,12 @@ class ServerStartTest {
   void sampleSecret_isRefusedOnlyForANewDirectoryBeyondLoopback() {
     Settings local = settings.with("cluster.secret", "change-me");
     Settings exposed = local.with("peer.announce", "127.0.0.1:1").with("peer.bind", "0.0.0.0");
-    Preflight.check(local, data);
+    Preflight.check(local, data, List.of());
     assertRefused(exposed, "cluster.secret is the sample file's");
     assertFalse(Files.exists(data));
 
     DataDirectory.open(data, "rocksdb", 1).close();
-    Preflight.check(exposed, data);
+    Preflight.check(exposed, data, List.of());
   }
 
   @Test
@@ -138,7 +141,7 @@ class ServerStartTest {
     try (ServerSocket seed = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String seeds = joining.peerAnnounce() + ",localhost:" + seed.getLocalPort();
       joining = joining.with("cluster.seeds", seeds);
-      Preflight.check(joining, data);
+      Preflight.check(joining, data, List.of());
     }
     assertRefused(joining, "cluster.secret is the sample file's");
   }

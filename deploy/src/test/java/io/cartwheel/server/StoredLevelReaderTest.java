@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.cartwheel.server.cli.StoredLevel;
+import io.cartwheel.server.process.StoredLevelReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

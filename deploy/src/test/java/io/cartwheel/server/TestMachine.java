@@ -9,6 +9,8 @@ import io.cartwheel.server.install.InstallRequest;
 import io.cartwheel.server.install.Installer;
 import io.cartwheel.server.install.Machine;
 import io.cartwheel.server.install.ServiceManager;
+import io.cartwheel.server.process.DryRun;
+import io.cartwheel.server.process.Server;
 import io.cartwheel.server.settings.FileSettings;
 import io.cartwheel.server.settings.Settings;
 import io.cartwheel.server.setup.PlannedNode.Role;
@@ -79,12 +81,8 @@ final class TestMachine implements ServiceManager {
 
   void start() {
     server =
-        Server.launch(
-            new Settings(settings()),
-            etc.resolve(role.settingsFile()).toString(),
-            this::settings,
-            () -> false,
-            ProcessExit::fail);
+        Server.start(
+            new Settings(settings()), etc.resolve(role.settingsFile()).toString(), this::settings);
   }
 
   void stop() {

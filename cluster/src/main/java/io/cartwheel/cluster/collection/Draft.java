@@ -453,18 +453,12 @@ public final class Draft {
    */
   Runnable resume(ExecutionContext next) {
     hasEarlierChanges = hasChanges();
-    Runnable restoreWriter = writer.resume(next);
-    Runnable restoreEdits = edits.resume(next);
-    List<Sibling> savedValue = value.siblings();
-    Runnable restoreHead = head.savepoint();
+    Savepoint savepoint = Savepoint.set(next, writer, edits, value, head);
     execution = next;
     return () -> {
-      restoreWriter.run();
-      restoreEdits.run();
-      value.restore(savedValue);
+      savepoint.rollBack();
       floor.reset();
       execution = writer.execution();
-      restoreHead.run();
     };
   }
 

@@ -1,6 +1,5 @@
 package io.cartwheel.cluster.eviction;
 
-import com.codahale.metrics.Counter;
 import io.cartwheel.cluster.replica.eviction.SegmentStore;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.version.ByteReader;
@@ -16,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * One cache keyspace at this node, for as long as the same keys belong to it. On the home shard's
  * loop, except for the final fields other than the queues, and where noted.
  */
-final class Cache {
+final class Cache extends CacheUse {
   /** Eviction frees one part in this many of the limit at a time, so that it works in batches. */
   private static final int BATCH_PARTS = 50;
 
@@ -27,10 +26,7 @@ final class Cache {
 
   private static final int MIN_OBSOLETE_ENTRIES = 4_096;
 
-  final String path;
   final CacheSize size;
-  final UseCounts counts;
-  final Ghosts ghosts = new Ghosts();
 
   /** Every write of a key, the oldest first. */
   final KeyQueue probation;
@@ -47,9 +43,6 @@ final class Cache {
   /** For each shard. */
   final List<DeletedCollections> deleted;
 
-  final Counter hits = new Counter();
-  final Counter misses = new Counter();
-
   /** For each shard, and on its loop: the partitions below this number are being counted. */
   final int[] countedBelow;
 
@@ -60,7 +53,7 @@ final class Cache {
   private final SortedMap<Integer, KeyQueue> byAge = new TreeMap<>();
 
   private int shardsToSurvey;
-  private volatile long limitBytes;
+
   private int copies = 1;
   private volatile boolean isRetired;
 
@@ -69,12 +62,6 @@ final class Cache {
 
   /** Of the victims whose deletion this replica has missed. Repair frees them, not a delay. */
   long staleBytes;
-
-  /** Whether writers are delayed; read by all threads. */
-  volatile boolean isOverfull;
-
-  /** Until when, by the monotonic clock, a peer has asked to delay them. */
-  long overfullElsewhereNanos = Long.MIN_VALUE;
 
   /** No pass begins before this time. */
   long restsUntilNanos = Long.MIN_VALUE;
@@ -86,10 +73,11 @@ final class Cache {
   int sweepRounds;
 
   Cache(String path, List<EvictionPorts> shards, SegmentStore store, UseCounts counts) {
+    super(path, counts);
     Shard home = shards.get(0).shard();
-    this.path = path;
+
     this.store = store;
-    this.counts = counts;
+
     this.size = new CacheSize(shards.size());
     this.probation = new KeyQueue(store);
     this.main = new KeyQueue(store);
@@ -101,13 +89,14 @@ final class Cache {
     this.createdMillis = home.hybrid().expiry().nowMillis();
   }
 
-  /** From any thread. */
-  long limitBytes() {
-    return limitBytes;
+  @Override
+  long storedBytes() {
+    return size.bytes();
   }
 
+  @Override
   void configure(long maxBytes, int n) {
-    limitBytes = maxBytes;
+    super.configure(maxBytes, n);
     copies = n;
   }
 
@@ -142,12 +131,12 @@ final class Cache {
   }
 
   boolean isOverLimit() {
-    return size.bytes() > limitBytes;
+    return size.bytes() > limitBytes();
   }
 
   /** How far below the limit eviction goes. */
   long headroomBytes() {
-    return Math.min(MAX_BATCH_BYTES, limitBytes / BATCH_PARTS);
+    return Math.min(MAX_BATCH_BYTES, limitBytes() / BATCH_PARTS);
   }
 
   /**
@@ -155,12 +144,12 @@ final class Cache {
    * may be choosing other victims at the same time.
    */
   long quotaBytes(int nodes) {
-    long excessBytes = Math.max(0, size.bytes() - limitBytes);
-    return 1 + excessBytes / Math.min(copies, nodes) + limitBytes / BATCH_PARTS;
+    long excessBytes = Math.max(0, size.bytes() - limitBytes());
+    return 1 + excessBytes / Math.min(copies, nodes) + limitBytes() / BATCH_PARTS;
   }
 
   boolean isMainOverItsShare() {
-    return main.bytes() > (1 - ghosts.probationShare()) * limitBytes;
+    return main.bytes() > (1 - ghosts.probationShare()) * limitBytes();
   }
 
   private List<KeyQueue> queues() {
@@ -187,14 +176,15 @@ final class Cache {
    * By what share of the limit writers have outrun eviction. The excess from lowering the limit
    * does not count, so writers go on while that is evicted.
    */
+  @Override
   double measureOverrun() {
     if (!isReady()) {
       return 0;
     }
     long bytes = size.bytes();
-    baselineBytes = Math.max(limitBytes, Math.min(baselineBytes, bytes));
-    staleBytes = bytes > limitBytes ? staleBytes : 0;
-    return (double) (bytes - staleBytes - baselineBytes) / limitBytes;
+    baselineBytes = Math.max(limitBytes(), Math.min(baselineBytes, bytes));
+    staleBytes = bytes > limitBytes() ? staleBytes : 0;
+    return (double) (bytes - staleBytes - baselineBytes) / limitBytes();
   }
 
   /** From any thread. */

@@ -36,7 +36,7 @@ final class CacheWatcher implements RowListener {
    *
    * @param onGrown run on its loop after keys have been queued
    */
-  record Home(EventLoop loop, Caches caches, SegmentStore store, Runnable onGrown) {}
+  record Home(EventLoop loop, Caches<Cache> caches, SegmentStore store, Runnable onGrown) {}
 
   private final Shard shard;
   private final RowSurvey survey;

@@ -2,7 +2,6 @@ package io.cartwheel.cluster.eviction;
 
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
-import io.cartwheel.cluster.replica.eviction.SegmentStore;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
@@ -10,11 +9,11 @@ import io.cartwheel.cluster.ring.PrefixMap;
 import java.util.Collection;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -22,12 +21,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds the cache of a key, from any thread. The home shard keeps it in line with the keyspaces.
  */
-final class Caches {
+final class Caches<C extends CacheUse> {
   /**
    * @param byKeyspace by identity, which saves hashing a record for each row; never iterated over
    */
-  private record Snapshot(
-      Keyspaces keyspaces, PrefixMap<Boolean> evictable, Map<Keyspace, Cache> byKeyspace) {
+  private record Snapshot<C>(
+      Keyspaces keyspaces, PrefixMap<Boolean> evictable, Map<Keyspace, C> byKeyspace) {
     Snapshot(Keyspaces keyspaces, PrefixMap<Boolean> evictable) {
       this(keyspaces, evictable, new IdentityHashMap<>());
     }
@@ -53,36 +52,33 @@ final class Caches {
   /** The ghosts of all caches get one part in this many of the memory. */
   private static final int GHOST_PARTS = 4;
 
-  private final List<EvictionPorts> shards;
-  private final SegmentStore store;
+  private final BiFunction<String, UseCounts, C> newCache;
   private final long policyBytes;
   private final MetricRegistry registry;
   private final Set<String> metricNames = new TreeSet<>();
-  private Map<Extent, Cache> byExtent = new LinkedHashMap<>();
+  private Map<Extent, C> byExtent = new LinkedHashMap<>();
 
   /** Allocated for the first cache, and shared by all. */
   private @Nullable UseCounts counts;
 
   /** Null while there is no cache. */
-  private volatile @Nullable Snapshot snapshot;
+  private volatile @Nullable Snapshot<C> snapshot;
 
-  Caches(
-      List<EvictionPorts> shards, SegmentStore store, long policyBytes, MetricRegistry registry) {
-    this.shards = shards;
-    this.store = store;
+  Caches(BiFunction<String, UseCounts, C> newCache, long policyBytes, MetricRegistry registry) {
+    this.newCache = newCache;
     this.policyBytes = policyBytes;
     this.registry = registry;
   }
 
-  @Nullable Cache of(EntryId id) {
-    Snapshot current = snapshot;
+  @Nullable C of(EntryId id) {
+    Snapshot<C> current = snapshot;
     return current == null || !current.evictable.get(id.database(), id.key())
         ? null
         : current.byKeyspace.get(current.keyspaces.of(id));
   }
 
   /** On the home shard's loop, like the following methods. An update does not change the result. */
-  Collection<Cache> all() {
+  Collection<C> all() {
     return byExtent.values();
   }
 
@@ -100,7 +96,7 @@ final class Caches {
 
   /** A client of another node has asked for the key at this position, of whichever cache. */
   void onReadElsewhere(long position) {
-    for (Cache cache : all()) {
+    for (C cache : all()) {
       if (cache.ghosts.contains(position)) {
         cache.ghosts.onWanted(position);
         return;
@@ -113,7 +109,7 @@ final class Caches {
 
   /** How many reads of the key at this position are still worth a report. */
   int usesToReport(long position) {
-    for (Cache cache : all()) {
+    for (C cache : all()) {
       if (cache.ghosts.contains(position)) {
         return 1;
       }
@@ -144,20 +140,20 @@ final class Caches {
 
   /** Keeps the caches whose keys stay the same, and creates the others. */
   void update(Keyspaces keyspaces, PrefixMap<Boolean> evictable) {
-    Map<Extent, Cache> next = new LinkedHashMap<>();
-    Snapshot filled = new Snapshot(keyspaces, evictable);
+    Map<Extent, C> next = new LinkedHashMap<>();
+    Snapshot<C> filled = new Snapshot<>(keyspaces, evictable);
     metricNames.forEach(registry::remove);
     metricNames.clear();
     for (Keyspace keyspace : keyspaces.all()) {
       if (keyspace.isCache()) {
         Extent extent = Extent.of(keyspace, keyspaces, evictable);
-        Cache cache =
+        C cache =
             Objects.requireNonNullElseGet(
-                byExtent.get(extent), () -> new Cache(keyspace.path(), shards, store, counts()));
+                byExtent.get(extent), () -> newCache.apply(keyspace.path(), counts()));
         cache.configure(keyspace.options().maxSizeBytes(), keyspace.n());
         next.put(extent, cache);
         filled.byKeyspace.put(keyspace, cache);
-        register(keyspace, "size", cache.size::bytes);
+        register(keyspace, "size", cache::storedBytes);
         register(keyspace, "limit", cache::limitBytes);
         register(keyspace, "hits", cache.hits::getCount);
         register(keyspace, "misses", cache.misses::getCount);

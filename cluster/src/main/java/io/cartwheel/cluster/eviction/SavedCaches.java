@@ -15,14 +15,14 @@ import java.util.function.Consumer;
  */
 final class SavedCaches implements Saved {
   private final Ring ring;
-  private final Caches caches;
+  private final Caches<Cache> caches;
   private final SegmentStore store;
   private final Consumer<Runnable> endPasses;
 
   /**
    * @param endPasses ends eviction for good, and runs its argument once all keys are in queues
    */
-  SavedCaches(Ring ring, Caches caches, SegmentStore store, Consumer<Runnable> endPasses) {
+  SavedCaches(Ring ring, Caches<Cache> caches, SegmentStore store, Consumer<Runnable> endPasses) {
     this.ring = ring;
     this.caches = caches;
     this.store = store;

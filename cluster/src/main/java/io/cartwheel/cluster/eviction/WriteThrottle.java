@@ -28,11 +28,11 @@ final class WriteThrottle {
   private record Delayed(List<? extends EntryId> keys, Runnable write, long deadlineNanos) {}
 
   private final Shard home;
-  private final Caches caches;
+  private final Caches<?> caches;
   private final Counter delays;
   private final ArrayDeque<Delayed> delayed = new ArrayDeque<>();
 
-  WriteThrottle(Shard home, Caches caches, Counter delays) {
+  WriteThrottle(Shard home, Caches<?> caches, Counter delays) {
     this.home = home;
     this.caches = caches;
     this.delays = delays;
@@ -41,7 +41,7 @@ final class WriteThrottle {
   /** From any thread. */
   boolean isOverfull(List<? extends EntryId> keys) {
     for (int i = 0; i < keys.size(); i++) {
-      Cache cache = caches.of(keys.get(i));
+      CacheUse cache = caches.of(keys.get(i));
       if (cache != null && cache.isOverfull) {
         return true;
       }
@@ -67,7 +67,7 @@ final class WriteThrottle {
   /** Sizes may have changed. */
   void update() {
     boolean hasRoomAgain = false;
-    for (Cache cache : caches.all()) {
+    for (CacheUse cache : caches.all()) {
       boolean isOverfull =
           overrunOf(cache) > LOCAL_OVERRUN || home.nanos() < cache.overfullElsewhereNanos;
       if (isOverfull != cache.isOverfull) {
@@ -81,7 +81,7 @@ final class WriteThrottle {
   }
 
   /** A node that stores no values gains nothing from a delay, and may never shrink. */
-  private double overrunOf(Cache cache) {
+  private double overrunOf(CacheUse cache) {
     double overrun = cache.measureOverrun();
     return overrun > 0 && home.health().isImpaired(home.self()) ? 0 : overrun;
   }
@@ -93,8 +93,9 @@ final class WriteThrottle {
   }
 
   void onTick() {
+    update();
     release();
-    for (Cache cache : caches.all()) {
+    for (CacheUse cache : caches.all()) {
       if (overrunOf(cache) > CLUSTER_OVERRUN) {
         home.health().servingPeers().forEach(peer -> home.send(peer, new Overfull(cache.path)));
       }
@@ -102,7 +103,7 @@ final class WriteThrottle {
   }
 
   void onOverfull(Overfull told) {
-    for (Cache cache : caches.all()) {
+    for (CacheUse cache : caches.all()) {
       if (cache.path.equals(told.keyspace())) {
         cache.overfullElsewhereNanos = home.nanos() + PEER_DELAY_NANOS;
       }

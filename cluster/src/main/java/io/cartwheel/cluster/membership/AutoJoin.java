@@ -1,7 +1,6 @@
 package io.cartwheel.cluster.membership;
 
 import io.cartwheel.cluster.membership.gossip.MembershipView;
-import io.cartwheel.cluster.membership.stored.LeftRingException;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.MemberState.Status;
@@ -11,7 +10,6 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,13 +35,9 @@ final class AutoJoin {
 
   private static final long STAGGER_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  /** Enough for the members to learn of the last handover, also if messages are lost. */
-  private static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(5);
-
   private final NodeName self;
   private final MembershipParts parts;
   private final DirectChange change;
-  private final Consumer<RuntimeException> restart;
 
   /** Since when each waiting node could have been admitted without a break. */
   private final SortedMap<NodeName, Long> eligibleNanos = new TreeMap<>();
@@ -54,14 +48,13 @@ final class AutoJoin {
   /** A node that has lost its disk learns of its leave only with its first ring. */
   private boolean hasSeenRing;
 
-  private @Nullable Long leftNanos;
   private @Nullable String loggedRefusal;
 
-  AutoJoin(MembershipParts parts, DirectChange change, Consumer<RuntimeException> restart) {
+  AutoJoin(MembershipParts parts, DirectChange change) {
     this.self = parts.members.self().name();
     this.parts = parts;
     this.change = change;
-    this.restart = restart;
+
     this.isToReturn = hasStatus(Status.LEAVING);
     this.hasSeenRing = parts.bootstrap.table() != null;
   }
@@ -75,7 +68,6 @@ final class AutoJoin {
       isToReturn &= !hasStatus(Status.MEMBER);
       hasSeenRing = true;
       admitWaiting(view, table, nowNanos);
-      restartOnceLeft(view, nowNanos);
     }
   }
 
@@ -138,18 +130,9 @@ final class AutoJoin {
     return refusal != null;
   }
 
-  private void restartOnceLeft(MembershipView view, long nowNanos) {
-    if (!isToReturn
-        || !hasStatus(Status.GONE)
-        || !view.isWhole()
-        || parts.heartbeats.isDrained(self)) {
-      leftNanos = null;
-    } else if (leftNanos == null) {
-      leftNanos = nowNanos;
-    } else if (nowNanos - leftNanos >= SETTLE_NANOS) {
-      isToReturn = false;
-      parts.gossip.store(() -> restart.accept(new LeftRingException()));
-    }
+  /** Whether the node joins again once it has left. A drained one is about to stop. */
+  boolean isToReturn() {
+    return isToReturn && !parts.heartbeats.isDrained(self);
   }
 
   private boolean hasStatus(Status status) {

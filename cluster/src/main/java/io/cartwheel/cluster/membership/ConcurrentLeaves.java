@@ -33,7 +33,7 @@ final class ConcurrentLeaves {
   /** Must follow each merge of the ring, before another plan could settle for fewer copies. */
   void review() {
     PartitionTable table = parts.bootstrap.table();
-    if (table == null || parts.views.current().isOutside()) {
+    if (table == null || !parts.views.current().hasMember(parts.members.self().name())) {
       return;
     }
     List<MemberState> staying = thoseWhoMustStay(table);

@@ -67,7 +67,7 @@ public final class MemberRing implements Ring {
 
   @Override
   public LeaseStatus lease() {
-    return membership.leases().own();
+    return membership.leases();
   }
 
   @Override
@@ -122,11 +122,6 @@ public final class MemberRing implements Ring {
   }
 
   @Override
-  public boolean isOutside() {
-    return membership.view().isOutside();
-  }
-
-  @Override
   public List<FallbackHints> hintsAtFallbacks(int partition) {
     return owners(partition).fallbacks().stream()
         .filter(node -> membership.liveness().holdsHints(node, partition))
@@ -168,8 +163,7 @@ public final class MemberRing implements Ring {
         return state.status();
       }
     }
-    // A gateway has no seat, and takes as little part as a node that has left.
-    return node.equals(self) && membership.isGateway() ? MemberState.Status.GONE : null;
+    return null;
   }
 
   @Override

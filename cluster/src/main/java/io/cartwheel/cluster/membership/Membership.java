@@ -4,6 +4,8 @@ import io.cartwheel.cluster.collection.Completeness;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.environment.Memory;
 import io.cartwheel.cluster.membership.gossip.ClusterBootstrap;
+import io.cartwheel.cluster.membership.gossip.FirstRing;
+import io.cartwheel.cluster.membership.gossip.FormerSeat;
 import io.cartwheel.cluster.membership.gossip.Members;
 import io.cartwheel.cluster.membership.gossip.MembershipView;
 import io.cartwheel.cluster.membership.gossip.RingGossip;
@@ -46,18 +48,18 @@ public final class Membership {
    * @throws StartRefusedException if a later version has written the memory
    */
   public Membership(
+      MembershipRole role,
       MembershipSettings settings,
       Member self,
       Memory memory,
       Restore restore,
       EventLoop loop,
       MembershipPorts machine) {
-    this.parts = new MembershipParts(settings, self, memory, restore, loop, machine);
+    this.parts = new MembershipParts(role, settings, self, memory, restore, loop, machine);
     this.directChange = new DirectChange(parts);
     this.events =
         new MembershipEvents(
-            parts,
-            settings.autoJoins() ? new AutoJoin(parts, directChange, machine.restart()) : null);
+            parts, settings.autoJoins() ? new AutoJoin(parts, directChange) : null);
   }
 
   /** Where the start and the transport's events enter. */
@@ -114,14 +116,14 @@ public final class Membership {
         .toList();
   }
 
-  /** As {@link ClusterBootstrap#mayBeFounder}. */
+  /** As {@link FirstRing#mayBeFounder}. */
   public boolean mayBeFounder() {
-    return parts.bootstrap.mayBeFounder();
+    return parts.firstRing.mayBeFounder();
   }
 
-  /** As {@link ClusterBootstrap#hasMetFounder}. */
+  /** As {@link FirstRing#hasMetFounder}. */
   public boolean hasMetFounder() {
-    return parts.bootstrap.hasMetFounder();
+    return parts.firstRing.hasMetFounder();
   }
 
   /** Decides which peers may connect. */
@@ -231,9 +233,9 @@ public final class Membership {
     directChange.retire(done);
   }
 
-  /** Whether this node was started as a gateway; from any thread. */
-  public boolean isGateway() {
-    return parts.members.self().isGateway();
+  /** Null unless the stored ring says that this node has left it; before the start. */
+  public @Nullable FormerSeat formerSeat() {
+    return parts.bootstrap.formerSeat();
   }
 
   /** As {@link Members#directoryOf}; from any thread. */
@@ -243,6 +245,10 @@ public final class Membership {
 
   Machines machines() {
     return parts.machines;
+  }
+
+  public Member self() {
+    return parts.members.self();
   }
 
   String rack() {

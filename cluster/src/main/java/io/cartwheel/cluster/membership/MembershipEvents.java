@@ -2,6 +2,7 @@ package io.cartwheel.cluster.membership;
 
 import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.membership.gossip.DialledAddresses;
+import io.cartwheel.cluster.membership.gossip.FormerSeat;
 import io.cartwheel.cluster.membership.gossip.FoundingGuard;
 import io.cartwheel.cluster.membership.health.HeldForOthers;
 import io.cartwheel.cluster.message.Control;
@@ -14,6 +15,7 @@ import io.cartwheel.cluster.transport.Network;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +28,7 @@ public final class MembershipEvents {
   private final MembershipParts parts;
   private final @Nullable AutoJoin autoJoin;
   private final ConcurrentLeaves leaves;
+  private final Departure departure;
 
   /** Set by {@link #start}. */
   @SuppressWarnings("NullAway.Init")
@@ -35,6 +38,7 @@ public final class MembershipEvents {
     this.parts = parts;
     this.autoJoin = autoJoin;
     this.leaves = new ConcurrentLeaves(parts);
+    this.departure = new Departure(parts, () -> autoJoin != null && autoJoin.isToReturn());
   }
 
   /**
@@ -165,6 +169,7 @@ public final class MembershipEvents {
 
   private void onGossip(NodeName from, Control message) {
     parts.gossip.onMessage(from, message);
+    parts.gossip.change(() -> parts.role.addToRing(parts.bootstrap));
     leaves.review();
     formIfPossible();
   }
@@ -185,6 +190,21 @@ public final class MembershipEvents {
         from,
         DialledAddresses.answer(
             asked, parts.bootstrap.seats(), parts.reachability.connected(), parts.links.opened()));
+  }
+
+  /** Whether {@link MembershipListener#onLeaveDue} has been told. */
+  public boolean isLeaveDue() {
+    return departure.isDue();
+  }
+
+  /**
+   * Gives up this member's seat, unless it has been given rows or partitions since its leave was
+   * due.
+   *
+   * @param stored told once the ring is on the disk; null if the node is to start as a member again
+   */
+  public void completeLeave(Consumer<@Nullable FormerSeat> stored) {
+    departure.complete(held, stored);
   }
 
   private void onListened() {
@@ -220,7 +240,7 @@ public final class MembershipEvents {
           peer, parts.bootstrap.identity().isCopy() ? parts.bootstrap.statement() : new AskTable());
     }
     leaves.review();
-    parts.gossip.change(() -> parts.bootstrap.leaveIfEmpty(held.isAllHandedOn()));
+
     parts.gossip.onTick();
     parts.convergence.onTick(parts.views.current(), held, now);
     parts.horizon.onTick(parts.views.current(), now, parts.expiry.knownMillis());
@@ -238,6 +258,7 @@ public final class MembershipEvents {
     if (autoJoin != null) {
       autoJoin.onTick(now);
     }
+    departure.onTick(held, now);
     parts.log.onTick(parts.views.current().notReadyReason());
     parts.loop.schedule(parts.settings.heartbeatIntervalMillis(), this::tick);
   }

@@ -24,4 +24,10 @@ public interface MembershipListener {
 
   /** A round of heartbeats has been sent, and the silent peers have been judged. */
   void onTick();
+
+  /**
+   * This member has handed all over, or was removed. It is to send its clients away, and to
+   * complete its leave as it stops. Told once.
+   */
+  void onLeaveDue();
 }

@@ -74,8 +74,8 @@ final class Views {
     List<Member> all = List.copyOf(bootstrap.members());
     List<Member> lasting = List.copyOf(bootstrap.lasting());
     Set<NodeName> names = namesOf(all);
-    boolean isOutside = bootstrap.table() != null && !names.contains(self);
-    NodeNames reachable = new NodeNames(reachableOf(names, isOutside));
+
+    NodeNames reachable = new NodeNames(reachableOf(names));
     List<MemberState> seats = bootstrap.seats();
     PartitionTable table = bootstrap.table();
     KeyspaceChange change = bootstrap.keyspaces();
@@ -99,8 +99,7 @@ final class Views {
         last != null && last.keyspaceChange().equals(change) && !isReconfigured
             ? last.keyspaces()
             : change.inEffect(lastConfigured),
-        isOutside ? NodeNames.NONE : gatewaysBeside(names),
-        isOutside,
+        gatewaysBeside(names),
         seats.stream().filter(this::isWaiting).toList());
   }
 
@@ -123,12 +122,12 @@ final class Views {
    * Who is no member may bear the name of one that was: the owner of a partition, which is not
    * there any more.
    */
-  private SortedSet<NodeName> reachableOf(Set<NodeName> members, boolean isOutside) {
+  private SortedSet<NodeName> reachableOf(Set<NodeName> members) {
     SortedSet<NodeName> reachable = new TreeSet<>(reachability.reachable());
     if (bootstrap.table() != null) {
       reachable.retainAll(members);
+      reachable.removeIf(member -> !leases.isServedBy(member));
     }
-    reachable.removeIf(member -> isOutside && !leases.own().isGrantedBy(member));
     return reachable;
   }
 

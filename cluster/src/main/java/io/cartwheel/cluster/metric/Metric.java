@@ -1,5 +1,7 @@
 package io.cartwheel.cluster.metric;
 
+import com.codahale.metrics.MetricRegistry;
+
 /**
  * Describes one metric, for everything that shows metrics. Its value is in the node's registry,
  * under its name.
@@ -48,5 +50,14 @@ public record Metric(String name, Type type, Unit unit, String help) {
   /** Its name where no dots or dashes may be: in INFO, and for most tools that collect metrics. */
   public String field() {
     return name.replace('.', '_').replace('-', '_');
+  }
+
+  /** For a node that lacks the part which measures it, so that all nodes have the same metrics. */
+  public void registerZero(MetricRegistry registry) {
+    switch (type) {
+      case COUNTER -> registry.counter(name);
+      case GAUGE -> registry.gauge(name, () -> () -> 0L);
+      case HISTOGRAM -> registry.histogram(name);
+    }
   }
 }

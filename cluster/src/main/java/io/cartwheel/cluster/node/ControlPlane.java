@@ -5,18 +5,17 @@ import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.membership.MemberRing;
 import io.cartwheel.cluster.membership.Membership;
 import io.cartwheel.cluster.membership.MembershipPorts;
+import io.cartwheel.cluster.membership.MembershipRole;
 import io.cartwheel.cluster.membership.MembershipSettings;
+import io.cartwheel.cluster.membership.gossip.FormerSeat;
+import io.cartwheel.cluster.membership.gossip.LeftRingException;
 import io.cartwheel.cluster.membership.gossip.MembershipView;
 import io.cartwheel.cluster.membership.health.HeldForOthers;
 import io.cartwheel.cluster.membership.stored.DirectoryOwner;
 import io.cartwheel.cluster.membership.stored.Restore;
-import io.cartwheel.cluster.membership.stored.StartRefusedException;
 import io.cartwheel.cluster.membership.stored.VersionStore;
-import io.cartwheel.cluster.replica.eviction.CheckpointCaches;
-import io.cartwheel.cluster.replica.rows.disk.FreeSpace;
+import io.cartwheel.cluster.node.admin.NodeMetrics;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
-import io.cartwheel.cluster.replica.salvage.LostRows;
-import io.cartwheel.cluster.replica.salvage.SalvageRecovery;
 import io.cartwheel.cluster.request.SystemDatabase;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
@@ -24,73 +23,62 @@ import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.site.SiteView;
 import io.cartwheel.cluster.version.HybridClock;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Claims the data directory, and assembles what a node knows of itself and of its cluster. */
-final class ControlPlane {
-  final NodeSettings settings;
-  final NodePorts ports;
-  final HybridClock clock;
-  final PresentLimits limits;
-  final FreeSpace space;
-  final NodeStore store;
-
-  /** What salvages have left to be replaced, as of the start; null for nothing. */
-  final @Nullable LostRows lostRows;
-
-  final Restore restore;
-  final Member self;
-  final Membership membership;
-  final SiteView siteView;
-  final Ring ring;
+/** Assembles what a node knows of itself and of its cluster. */
+public final class ControlPlane {
+  public final NodeSettings settings;
+  public final NodePorts ports;
+  public final MetricRegistry metrics;
+  public final HybridClock clock;
+  public final PresentLimits limits;
+  public final Restore restore;
+  public final Member self;
+  public final Membership membership;
+  public final SiteView siteView;
+  public final Ring ring;
 
   /**
+   * @param store keeps the node's identity, ring and cluster version
    * @param system is assembled later, and not asked before the node starts
+   * @throws LeftRingException if the stored ring has no place for the node any more
    */
-  ControlPlane(
-      NodeSettings settings,
-      NodePorts ports,
-      Supplier<SystemDatabase> system,
-      MetricRegistry metrics,
-      Consumer<Throwable> onBroken) {
-    this.settings = settings;
-    this.ports = ports;
+  public ControlPlane(
+      NodeContext context,
+      MembershipRole role,
+      NodeStore store,
+      BooleanSupplier isDiskLow,
+      Supplier<SystemDatabase> system) {
+    this.settings = context.settings();
+    this.ports = context.ports();
+    this.metrics = context.metrics();
     this.limits = new PresentLimits(settings);
     this.clock = HybridClock.unset(ports.clock());
-    this.space =
-        new FreeSpace(
-            ports
-                .space()
-                .leaving(ports.engine()::compactionRoomBytes, ports.engine().logRoomBytes()),
-            ports.engine()::waitingBytes,
-            ports.io(),
-            ports.control(),
-            metrics);
-    RollbackRecovery.run(ports.engine(), ports.random()::nextLong);
-    SalvageRecovery.run(ports.engine());
-    FreshStart.run(ports.engine(), settings);
-    this.store = NodeStore.open(ports.engine(), settings.partitions(), ports.random()::nextLong);
-    this.lostRows = LostRows.read(store);
-    if (lostRows != null && lostRows.hasNoGoodCopy()) {
-      throw new StartRefusedException(
-          SalvageCheck.withoutGoodCopy(lostRows, "no other owner has a good copy"));
-    }
     VersionStore versions = new VersionStore(store, ports.build());
     this.restore =
         new Restore(
             settings.restore(), settings.limits().tombstoneGraceMillis(), store, clock.expiry());
     this.self = self(store, restore);
-    this.membership = membership(versions, onBroken);
+    this.membership =
+        membership(
+            role,
+            store,
+            new MembershipPorts(
+                ports.clock(),
+                clock,
+                isDiskLow,
+                ports.io(),
+                versions,
+                reason -> ports.io().execute(() -> context.onBroken().accept(reason))));
+    FormerSeat former = membership.formerSeat();
+    if (former != null) {
+      throw new LeftRingException(former);
+    }
     store.raiseFormat();
     versions.claim();
-    if (restore.isRejoining()) {
-      CheckpointCaches.drop(ports.engine(), membership.view().keyspaces());
-    }
-    long salvages = store.salvages();
-    metrics.register(NodeMetrics.SALVAGES, (Gauge<Long>) () -> salvages);
     metrics.register(NodeMetrics.CLOCK_AHEAD, (Gauge<Long>) this::clockAheadMillis);
     metrics.register(
         NodeMetrics.CLOCKS_WRONG,
@@ -121,7 +109,7 @@ final class ControlPlane {
    * Whether any member, this node among them, holds rows of a partition for others. While the
    * keyspaces change, former owners do so before they have made hints.
    */
-  IntPredicate isAnyHandingOn(HeldForOthers own) {
+  public IntPredicate isAnyHandingOn(HeldForOthers own) {
     return partition ->
         own.isHandingOn(partition)
             || membership.view().keyspaceChange().isUnderWay()
@@ -129,7 +117,7 @@ final class ControlPlane {
   }
 
   /** Whether a purge in a partition must wait, because some node may still bring old rows. */
-  IntPredicate mayBringOldRows(HeldForOthers own) {
+  public IntPredicate mayBringOldRows(HeldForOthers own) {
     return isAnyHandingOn(own)
         .or(partition -> membership.leases().granted().silentHolder().isPresent());
   }
@@ -137,10 +125,10 @@ final class ControlPlane {
   /** Why this node serves no request, in one line, or null. */
   @Nullable String refusal() {
     String reason = membership.view().notReadyReason();
-    return reason != null ? reason : membership.leases().own().refusal();
+    return reason != null ? reason : membership.leases().refusal();
   }
 
-  List<NodeName> memberNames() {
+  public List<NodeName> memberNames() {
     MembershipView view = membership.view();
     return view.table() == null ? List.of() : view.members().stream().map(Member::name).toList();
   }
@@ -165,9 +153,10 @@ final class ControlPlane {
         told.tlsAnnounce());
   }
 
-  private Membership membership(VersionStore versions, Consumer<Throwable> onBroken) {
+  private Membership membership(MembershipRole role, NodeStore store, MembershipPorts machine) {
     int partitions = settings.partitions();
     return new Membership(
+        role,
         new MembershipSettings(
             settings.peering().seeds(),
             settings.peering().autoJoins(),
@@ -183,12 +172,6 @@ final class ControlPlane {
         store,
         restore,
         ports.control(),
-        new MembershipPorts(
-            ports.clock(),
-            clock,
-            space::isLow,
-            ports.io(),
-            versions,
-            reason -> ports.io().execute(() -> onBroken.accept(reason))));
+        machine);
   }
 }

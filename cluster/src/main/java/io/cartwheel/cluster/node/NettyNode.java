@@ -5,8 +5,11 @@ import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.environment.DiskSpace;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.inspect.Inspector;
+import io.cartwheel.cluster.membership.gossip.FormerSeat;
 import io.cartwheel.cluster.membership.stored.Build;
 import io.cartwheel.cluster.memory.NodeMemory;
+import io.cartwheel.cluster.node.admin.Checkpoints;
+import io.cartwheel.cluster.node.admin.RingView;
 import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.SystemDatabase;
@@ -101,6 +104,7 @@ public final class NettyNode implements AutoCloseable {
   private boolean closed;
 
   private NettyNode(
+      NodeParts.Wiring role,
       NodeSettings settings,
       Function<List<Table>, StorageEngine> storage,
       Update.Decoder decoder,
@@ -136,6 +140,7 @@ public final class NettyNode implements AutoCloseable {
       LargeReads largeReads = new LargeReads();
       this.node =
           new Node(
+              role,
               settings,
               new NodePorts(
                   new SystemClock(),
@@ -194,11 +199,12 @@ public final class NettyNode implements AutoCloseable {
    * @throws Io.UnavailableException if the loops cannot be made
    */
   public static NettyNode open(
+      NodeParts.Wiring role,
       NodeSettings settings,
       Function<List<Table>, StorageEngine> storage,
       Update.Decoder decoder,
       Host host) {
-    return new NettyNode(settings, storage, decoder, host);
+    return new NettyNode(role, settings, storage, decoder, host);
   }
 
   /**
@@ -249,6 +255,16 @@ public final class NettyNode implements AutoCloseable {
   /** Runs {@code action} on a loop once this node serves. */
   public void whenReady(Runnable action) {
     node.whenReady(action);
+  }
+
+  /** As {@link Node#whenLeaveIsDue}. */
+  public void whenLeaveIsDue(Runnable action) {
+    node.whenLeaveIsDue(action);
+  }
+
+  /** As {@link Node#formerSeat}, after {@link #close}. */
+  public @Nullable FormerSeat formerSeat() {
+    return node.formerSeat();
   }
 
   /** As {@link Node#whenRefilled}. */

@@ -29,7 +29,7 @@ import io.cartwheel.cluster.ring.ClusterLimits;
  * @param merges rows of peers
  * @param loaded rows from the disk
  */
-record NodeBudgets(
+public record NodeBudgets(
     ByteBudget writes,
     ByteBudget lingering,
     ByteBudget answers,
@@ -61,7 +61,7 @@ record NodeBudgets(
   }
 
   /** What commands on collections may take on top of all that, for elements from the disk. */
-  static ByteBudget ofElements(NodeSettings.Limits limits, NodeMemory memory) {
+  public static ByteBudget ofElements(NodeSettings.Limits limits, NodeMemory memory) {
     return memory.newBudget(MemoryUse.ELEMENTS, parts(limits, PARTS / 2));
   }
 
@@ -69,7 +69,7 @@ record NodeBudgets(
    * The most for the siblings of one key: a seventh of the heap, by default. A row is copied
    * several times between disk and peer.
    */
-  static long ofSiblings(NodeSettings.Limits limits) {
+  public static long ofSiblings(NodeSettings.Limits limits) {
     return Math.max(
         limits.waitingBytes() / 21 * 8, ClusterLimits.rowLimitBytes(limits.maxValueSizeBytes()));
   }
@@ -84,12 +84,17 @@ record NodeBudgets(
   }
 
   /** For the rows that other sites have yet to acknowledge. */
-  static long ofSites(NodeSettings.Limits limits) {
+  public static long ofSites(NodeSettings.Limits limits) {
     return limits.waitingBytes() / 8;
   }
 
   /** The size of the table in which a node notes the last use of each key. */
   static long ofAccessTimes(NodeSettings.Limits limits) {
     return limits.waitingBytes() / 64;
+  }
+
+  /** For remembering the uses and evictions of cached keys. */
+  public static long ofCachePolicy(NodeSettings.Limits limits) {
+    return limits.rowCacheBytes() / 16;
   }
 }

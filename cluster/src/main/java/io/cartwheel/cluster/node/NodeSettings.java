@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.node;
 
 import io.cartwheel.cluster.collection.Pack;
+import io.cartwheel.cluster.membership.gossip.FormerSeat;
 import io.cartwheel.cluster.membership.stored.Restore;
 import io.cartwheel.cluster.ring.FileKeyspaces;
 import io.cartwheel.cluster.ring.MachineIdentity;
@@ -11,6 +12,7 @@ import io.cartwheel.cluster.ring.SharedSettings;
 import io.cartwheel.cluster.transport.handshake.PeerSecurity;
 import io.cartwheel.cluster.version.BlockLayout;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The settings of a node, checked. Immutable.
@@ -78,6 +80,38 @@ public record NodeSettings(
   public NodeSettings withRestore(Restore.Settings other) {
     return new NodeSettings(
         clusterName, partitions, keyspaces, self, peering, timeouts, limits, repair, other, shared);
+  }
+
+  /**
+   * For the gateway that takes the place of this member. It listens for no peers, and finds the
+   * cluster through the members that the ring had.
+   */
+  public NodeSettings asGateway(NodeName name, FormerSeat former) {
+    String address = self.peerAnnounce.substring(0, self.peerAnnounce.lastIndexOf(':') + 1) + 0;
+    List<String> seeds =
+        Stream.concat(former.seeds().stream(), peering.seeds.stream())
+            .filter(seed -> !seed.equals(self.peerAnnounce))
+            .distinct()
+            .toList();
+    return new NodeSettings(
+        clusterName,
+        partitions,
+        keyspaces,
+        new Self(
+            name,
+            self.rack,
+            self.weight,
+            address,
+            self.respAnnounce,
+            self.clusterAnnounce,
+            self.tlsAnnounce,
+            self.machine),
+        new Peering(List.of(), 0, seeds, false, peering.security),
+        timeouts,
+        limits,
+        repair,
+        Restore.Settings.NONE,
+        shared);
   }
 
   public NodeSettings withShared(SharedSettings other) {
@@ -183,7 +217,7 @@ public record NodeSettings(
      * A node that stands still for this long may be taken for dead: it was last heard from an
      * interval before.
      */
-    int missedAfter() {
+    public int missedAfter() {
       return heartbeatTimeout - heartbeatInterval;
     }
   }
@@ -248,18 +282,18 @@ public record NodeSettings(
      * What was read from a peer longer ago than this is not stored: it may hold a value that has
      * since been deleted, and whose tombstone has been reaped.
      */
-    long maxRowAgeMillis() {
+    public long maxRowAgeMillis() {
       return maxRowAgeMillis(reapFloorMillis);
     }
 
-    static long maxRowAgeMillis(long reapFloorMillis) {
+    public static long maxRowAgeMillis(long reapFloorMillis) {
       return reapFloorMillis / 2;
     }
 
     /**
      * Rarer than within a cluster: bytes between sites cost more, and every gap starts a repair.
      */
-    long siteRepairIntervalMillis() {
+    public long siteRepairIntervalMillis() {
       return 10L * antiEntropyIntervalMillis;
     }
   }

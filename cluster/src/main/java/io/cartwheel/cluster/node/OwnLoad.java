@@ -2,10 +2,8 @@ package io.cartwheel.cluster.node;
 
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.membership.health.Heartbeats;
-import io.cartwheel.cluster.replica.ReplicaService;
-import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.ring.Load;
-import io.cartwheel.cluster.version.ExpiryClock;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /** Measures again and again what this node has to carry, for its heartbeats. */
@@ -13,22 +11,16 @@ final class OwnLoad {
   private static final int LOOK_MILLIS = 5_000;
 
   private final EventLoop control;
-  private final Disk disk;
-  private final ReplicaService replica;
-  private final ExpiryClock expiry;
+  private final Consumer<Consumer<Load>> stored;
   private final Heartbeats heartbeats;
   private volatile LongSupplier requestsPerSecond = () -> 0;
 
-  OwnLoad(
-      EventLoop control,
-      Disk disk,
-      ReplicaService replica,
-      ExpiryClock expiry,
-      Heartbeats heartbeats) {
+  /**
+   * @param stored measures the keys and bytes
+   */
+  OwnLoad(EventLoop control, Consumer<Consumer<Load>> stored, Heartbeats heartbeats) {
     this.control = control;
-    this.disk = disk;
-    this.replica = replica;
-    this.expiry = expiry;
+    this.stored = stored;
     this.heartbeats = heartbeats;
   }
 
@@ -42,14 +34,8 @@ final class OwnLoad {
   }
 
   private void look() {
-    disk.onIo(
-        disk::rowBytes,
-        control,
-        bytes ->
-            replica.countLive(
-                expiry.knownMillis(),
-                control,
-                keys -> heartbeats.onLoad(new Load(keys, bytes, requestsPerSecond.getAsLong()))));
+    stored.accept(load ->
+        heartbeats.onLoad(new Load(load.keys(), load.bytes(), requestsPerSecond.getAsLong())));
     control.schedule(LOOK_MILLIS, this::look);
   }
 }

@@ -18,15 +18,16 @@ final class PeerEvents implements Transport.Listener {
 
   private final Membership membership;
   private final Shards shards;
-  private final DiskServices disk;
-  private final GatewayHolds holds;
+  private final MessageRouter outbox;
+  private final NodeParts parts;
   private boolean started;
 
-  PeerEvents(Membership membership, Shards shards, DiskServices disk, GatewayHolds holds) {
-    this.holds = holds;
-    this.disk = disk;
-    this.membership = membership;
-    this.shards = shards;
+  PeerEvents(NodeParts parts) {
+    ShardLayer layer = parts.common().requests().layer;
+    this.parts = parts;
+    this.outbox = layer.outbox;
+    this.membership = layer.control.membership;
+    this.shards = parts.common().shards();
   }
 
   /** Membership has started: passes on the events so far, and later ones directly; on its loop. */
@@ -52,14 +53,14 @@ final class PeerEvents implements Transport.Listener {
     membership.liveness().onHeard(from);
     // The shard tells more quickly than the message, which would be asked for all that it is.
     if (shard == Share.CONTROL && message instanceof Control.OfDisk ofDisk) {
-      onControl(() -> disk.onMessage(from, ofDisk));
+      onControl(() -> parts.onDiskMessage(from, ofDisk));
     } else if (shard == Share.CONTROL && message instanceof Control.OfBackup ofBackup) {
-      onControl(() -> holds.onMessage(from, ofBackup));
+      onControl(() -> parts.onBackupMessage(from, ofBackup));
     } else if (shard == Share.CONTROL && message instanceof Control control) {
       onControl(() -> membership.events().onMessage(from, control));
       if (control instanceof Control.Heartbeat beat && beat.counter() != null) {
         Control.TellCounter told = new Control.TellCounter(beat.counter());
-        onControl(() -> disk.onMessage(from, told));
+        onControl(() -> parts.onDiskMessage(from, told));
       }
     } else if (membership.leases().granted().isFenced(from)) {
       takeOnlyReplies(shard, from, message);
@@ -101,12 +102,13 @@ final class PeerEvents implements Transport.Listener {
   @Override
   public void onConnected(Member peer) {
     onControl(() -> membership.events().onConnected(peer));
-    onControl(() -> disk.onConnected(peer.name()));
+    onControl(() -> parts.onConnected(peer.name()));
   }
 
   @Override
   public void onDisconnected(NodeName peer) {
     onControl(() -> membership.events().onDisconnected(peer));
-    onControl(() -> disk.onDisconnected(peer));
+    onControl(() -> parts.onDisconnected(peer));
+    onControl(() -> outbox.onDisconnected(peer));
   }
 }

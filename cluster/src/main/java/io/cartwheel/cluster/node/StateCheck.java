@@ -1,70 +1,52 @@
 package io.cartwheel.cluster.node;
 
-import com.codahale.metrics.Counter;
-import com.codahale.metrics.MetricRegistry;
-import io.cartwheel.cluster.coordinate.operation.TransactionMetrics;
-import io.cartwheel.cluster.coordinate.transaction.Transactions;
 import io.cartwheel.cluster.membership.Membership;
 import io.cartwheel.cluster.membership.gossip.MembershipView;
-import io.cartwheel.cluster.replica.salvage.LostRows;
+import io.cartwheel.cluster.node.admin.WaitingWork;
 import io.cartwheel.cluster.ring.Consistency;
-import io.cartwheel.cluster.ring.KeyspaceOptions;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.shard.Ring;
+import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.site.OwnSite;
-import io.cartwheel.cluster.site.SiteAdmin;
 import io.cartwheel.cluster.state.Condition;
 import io.cartwheel.cluster.state.NodeState;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The one place that decides which conditions hold at this node. Safe for use by all threads. */
-final class StateCheck implements NodeState {
+/** Decides which conditions hold at this node. Safe for use by all threads. */
+public final class StateCheck implements NodeState {
   /** A reason names at most so many refusals. */
   private static final int MAX_REFUSALS = 3;
+
+  /** Decides the conditions that depend on the role's own parts. */
+  public interface OfRole {
+    /**
+     * @param node for the other conditions
+     */
+    @Nullable String reason(Condition condition, StateCheck node);
+  }
 
   private final Ring ring;
   private final Membership membership;
   private final OwnSite site;
-  private final LocalData data;
-  private final RefillWatch refill;
-  private final DrainAdmin drain;
+  private final List<Shard> shards;
   private final WaitingWork waiting;
-  private final @Nullable SiteAdmin sites;
-  private final Transactions transactions;
-  private final NodePoints points;
-  private final Counter blockedKeys;
-  private final Counter withoutVote;
+  private final OfRole ofRole;
   private volatile NodeState process = NodeState.OK;
 
-  StateCheck(
-      ControlPlane control,
-      LocalData data,
-      NodeServices services,
-      RefillWatch refill,
-      DrainAdmin drain,
-      WaitingWork waiting,
-      MetricRegistry metrics) {
-    this.ring = control.ring;
-    this.membership = control.membership;
-    this.site = new OwnSite(control.siteView);
-    this.data = data;
-    this.refill = refill;
-    this.drain = drain;
+  StateCheck(ShardLayer layer, WaitingWork waiting, OfRole ofRole) {
+    this.ring = layer.control.ring;
+    this.membership = layer.control.membership;
+    this.site = new OwnSite(layer.control.siteView);
+    this.shards = layer.shards;
     this.waiting = waiting;
-    this.sites = services.sites == null ? null : services.sites.admin();
-    this.transactions = services.requests.transactions;
-    this.points = services.points;
-    this.blockedKeys = metrics.counter(TransactionMetrics.BLOCKED_KEYS);
-    this.withoutVote = metrics.counter(NodeMetrics.WITHOUT_VOTE);
+    this.ofRole = ofRole;
   }
 
   /** Sets who knows the conditions of the process around the node. */
@@ -82,10 +64,8 @@ final class StateCheck implements NodeState {
   private @Nullable String check(Condition condition) {
     return switch (condition) {
       case STOPPING, STARTING, STUCK, NO_USERS -> process.reason(condition);
-      case WARMING_UP -> drainedAs(DrainAdmin.WARMING_UP);
-      case DRAINED -> drainedAs(DrainAdmin.DRAINED);
       case NO_RING -> withRefusals(missingRing());
-      case NO_LEASE -> withRefusals(membership.leases().own().refusal());
+      case NO_LEASE -> withRefusals(membership.leases().refusal());
       case FOUNDING -> founding();
       case NO_QUORUM -> withRefusals(missingQuorum(QuorumCheck::ofNode));
       case SITE_FILLING ->
@@ -98,43 +78,14 @@ final class StateCheck implements NodeState {
               "this site was removed before it was filled");
       case SITE_REMOVED -> site.lacksData() ? null : site.removal();
       case SITE_OUTDATED -> site.rollback();
-      case SITE_UNREACHABLE ->
-          sites == null && !membership.isGateway() ? site.missingPort() : site.missingRoutes();
       case KEYS_WITHOUT_QUORUM ->
           has(Condition.NO_QUORUM) ? null : missingQuorum(QuorumCheck::ofLevels);
-      case KEYS_BLOCKED ->
-          counted(
-              "has ",
-              blockedKeys.getCount(),
-              " blocked keys, whose transactions only missing nodes can decide"
-                  + named(transactions.awaitedNodes()));
-      case STORAGE_STALLED ->
-          when(
-              data.disk.metrics().stalled.getCount() > 0,
-              "has a storage engine that accepts no writes");
-      // The engine of a node that stops may be closed already.
-      case STORAGE_UNREACHABLE ->
-          when(
-              !has(Condition.STOPPING) && data.disk.metrics().unreachable.getValue() > 0,
-              "cannot reach its database");
-      case DISK_LOW ->
-          when(
-              ring.health().isDiskLow(ring.self()),
-              "stores no more values: its disk is nearly full");
-      case REFILLING -> when(isRefilling(), "is still fetching its data from the other nodes");
-      case SCANNING -> data.replica.scan().progress();
-      case SALVAGED -> salvaged();
-      case WITHOUT_VOTE ->
-          counted(
-              "does not count for transactional keys in ", withoutVote.getCount(), " partitions");
       case SETTINGS_DIFFER -> differingSettings();
       case TIME_DISPUTED ->
           when(
               membership.heartbeats().clocks().isDisputed(),
               "disagrees with its peers on the time, and removes no expired data");
       case CLOCKS_DIFFER -> wrongClocks();
-      case SITE_LAGGING -> laggingSite();
-      case SITE_DIFFERS -> differingSite();
       case PURGE_WAITING,
           HINTS_WAITING,
           REPAIR_WAITING,
@@ -143,20 +94,24 @@ final class StateCheck implements NodeState {
           UPGRADE_WAITING,
           SITES_WAITING ->
           waiting.reason(condition);
-      case SCRUB_FINDINGS ->
-          counted("has rebuilt ", data.scrub.findings(), " summaries that did not match its rows");
-      case RECOVERY_POINT_OVERDUE -> points.overdueReason();
-      case SCRUB_OVERDUE ->
-          when(
-              data.scrub.isOverdue(),
-              "has not completed a scrub for "
-                  + TimeUnit.MILLISECONDS.toHours(data.scrub.ageMillis())
-                  + " hours");
+      case SITE_UNREACHABLE,
+          WARMING_UP,
+          DRAINED,
+          KEYS_BLOCKED,
+          STORAGE_STALLED,
+          STORAGE_UNREACHABLE,
+          DISK_LOW,
+          REFILLING,
+          SCANNING,
+          SALVAGED,
+          WITHOUT_VOTE,
+          SITE_LAGGING,
+          SITE_DIFFERS,
+          SCRUB_FINDINGS,
+          RECOVERY_POINT_OVERDUE,
+          SCRUB_OVERDUE ->
+          ofRole.reason(condition, this);
     };
-  }
-
-  private @Nullable String drainedAs(String reason) {
-    return when(ring.health().isDrained(ring.self()) && drain.reason().equals(reason), reason);
   }
 
   private @Nullable String missingRing() {
@@ -205,10 +160,7 @@ final class StateCheck implements NodeState {
   }
 
   private boolean hasVote(int partition) {
-    return !data.shards
-        .get(Share.shardOf(partition, data.shards.size()))
-        .votes()
-        .abstainsIn(partition);
+    return !shards.get(Share.shardOf(partition, shards.size())).votes().abstainsIn(partition);
   }
 
   private @Nullable String withRefusals(@Nullable String reason) {
@@ -218,23 +170,8 @@ final class StateCheck implements NodeState {
             .collect(Collectors.joining("; "));
   }
 
-  /** The nodes of a new cluster start empty too, but have nothing to fetch. */
-  private boolean isRefilling() {
-    return !ring.isOutside()
-        && !data.freshness.isFilled()
-        && refill.outstanding() == null
-        && hasKeys();
-  }
-
-  private @Nullable String salvaged() {
-    LostRows lost = refill.outstanding();
-    return lost == null
-        ? null
-        : "has salvaged %s, and refills %d partitions"
-            .formatted(String.join(", ", lost.files()), lost.partitions().size());
-  }
-
-  private boolean hasKeys() {
+  /** Whether any member stores a key. */
+  public boolean hasKeys() {
     return members().anyMatch(name -> membership.heartbeats().loadOf(name).keys() > 0);
   }
 
@@ -251,46 +188,11 @@ final class StateCheck implements NodeState {
     return when(!names.isEmpty(), "differs from another member in " + String.join(", ", names));
   }
 
-  private @Nullable String laggingSite() {
-    if (sites == null) {
-      return null;
-    }
-    String lagging =
-        sites.status().links().stream()
-            .filter(link -> link.lagMillis() > SiteAdmin.WORRYING_LAG_MILLIS)
-            .map(link -> "site " + link.site().name() + " " + link.lagMillis() / 1000 + " s behind")
-            .collect(Collectors.joining(", "));
-    return when(!lagging.isEmpty(), "finds " + lagging);
-  }
-
-  /** A new cluster has other defaults than an old one, so their levels can differ by no choice. */
-  private @Nullable String differingSite() {
-    return sites == null
-        ? null
-        : sites.status().differences().stream()
-            .filter(one -> one.setting().equals(KeyspaceOptions.CONSISTENCY))
-            .findFirst()
-            .map(one ->
-                "has %s keys where site %s has %s ones"
-                    .formatted(one.here(), one.site(), one.there()))
-            .orElse(null);
-  }
-
   private Stream<NodeName> members() {
     return membership.view().members().stream().map(Member::name);
   }
 
-  private static @Nullable String when(boolean holds, String reason) {
+  public static @Nullable String when(boolean holds, String reason) {
     return holds ? reason : null;
-  }
-
-  private static String named(Set<NodeName> nodes) {
-    return nodes.isEmpty()
-        ? ""
-        : nodes.stream().map(NodeName::value).collect(Collectors.joining(", ", ": ", ""));
-  }
-
-  private static @Nullable String counted(String before, long count, String after) {
-    return when(count > 0, before + count + after);
   }
 }

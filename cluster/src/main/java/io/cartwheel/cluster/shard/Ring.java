@@ -99,9 +99,6 @@ public interface Ring {
   /** Whether a node, perhaps this one, is among the {@link #members}. */
   boolean isMember(NodeName node);
 
-  /** Whether this node has the table, but is no member: it is a gateway, or has left. */
-  boolean isOutside();
-
   /**
    * The id of the data directory with which a node, perhaps this one, last connected; 0 if unknown.
    */

@@ -35,17 +35,6 @@ public final class SiteMetrics {
   final Counter repairedRows;
   final Counter gaps;
 
-  /** For a node without a site port, so that all nodes have the same metrics. */
-  public static void registerZeros(MetricRegistry registry) {
-    for (Metric metric : ALL) {
-      if (metric.type() == Metric.Type.GAUGE) {
-        registry.gauge(metric.name(), () -> () -> 0L);
-      } else {
-        registry.counter(metric.name());
-      }
-    }
-  }
-
   SiteMetrics(MetricRegistry registry) {
     sentRows = registry.counter("site.sent-rows");
     sentBytes = registry.counter("site.sent-bytes");

@@ -2,7 +2,7 @@ package io.cartwheel.cluster.system;
 
 import io.cartwheel.cluster.message.SystemMessages.SystemPage;
 import io.cartwheel.cluster.message.SystemMessages.SystemPull;
-import io.cartwheel.cluster.replica.rows.disk.SystemTable.Delta;
+import io.cartwheel.cluster.replica.rows.disk.SystemStore.Delta;
 import io.cartwheel.cluster.request.SystemDatabase.Change;
 import io.cartwheel.cluster.request.SystemDatabase.Contents;
 import io.cartwheel.cluster.request.SystemDatabase.Entry;

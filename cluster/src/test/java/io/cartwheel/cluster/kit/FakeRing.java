@@ -261,11 +261,6 @@ public class FakeRing implements Ring, PeerHealth, LeaseStatus {
   }
 
   @Override
-  public boolean isOutside() {
-    return false;
-  }
-
-  @Override
   public long directoryOf(NodeName node) {
     return 0;
   }

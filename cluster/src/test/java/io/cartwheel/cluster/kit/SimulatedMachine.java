@@ -6,11 +6,16 @@ import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.environment.DiskSpace;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.environment.ReadLimiter;
+import io.cartwheel.cluster.membership.gossip.FormerSeat;
+import io.cartwheel.cluster.membership.gossip.LeftRingException;
 import io.cartwheel.cluster.membership.stored.Build;
 import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.node.Node;
+import io.cartwheel.cluster.node.NodeParts;
 import io.cartwheel.cluster.node.NodePorts;
 import io.cartwheel.cluster.node.NodeSettings;
+import io.cartwheel.cluster.node.gateway.GatewayParts;
+import io.cartwheel.cluster.node.member.MemberParts;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.MachineIdentity;
 import io.cartwheel.cluster.ring.Member;
@@ -19,6 +24,7 @@ import io.cartwheel.cluster.site.SitePort;
 import io.cartwheel.cluster.threshold.ClusterThreshold;
 import io.cartwheel.cluster.threshold.Thresholds;
 import io.cartwheel.storage.StorageEngine;
+import io.cartwheel.storage.memory.MemoryProvider;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -81,6 +87,7 @@ public abstract class SimulatedMachine<D extends SimulatedDisk> {
   protected FakeEventLoop control;
 
   private final Map<String, Long> earlierCounts = new HashMap<>();
+  private FormerSeat successorOf;
   private long starts;
   private Executor slowThreads;
 
@@ -188,6 +195,36 @@ public abstract class SimulatedMachine<D extends SimulatedDisk> {
    * @param engine the {@link #disk}, as the process has opened it
    */
   protected final void createNode(Program program, StorageEngine engine, Executor io) {
+    FormerSeat former = successorOf;
+    successorOf = null;
+    try {
+      createNode(program, former, engine, io);
+    } catch (LeftRingException left) {
+      createNode(program, left.seat(), engine, io);
+    }
+    node.whenLeaveIsDue(() -> drainClients(this::stopToLeave));
+  }
+
+  /** Runs the task once the clients of a member that leaves have gone. */
+  protected void drainClients(Runnable then) {
+    then.run();
+  }
+
+  private void stopToLeave() {
+    Node leaving = node;
+    leaving.stop(() -> {
+      kill();
+      successorOf = leaving.formerSeat();
+      start();
+    });
+  }
+
+  /** Whether its process is a gateway that has taken the place of a member. */
+  public boolean isSuccessor() {
+    return isRunning() && !node.ring().self().value().equals(name);
+  }
+
+  private void createNode(Program program, FormerSeat former, StorageEngine engine, Executor io) {
     metrics
         .getCounters()
         .forEach((metric, counter) -> earlierCounts.merge(metric, counter.getCount(), Long::sum));
@@ -198,21 +235,31 @@ public abstract class SimulatedMachine<D extends SimulatedDisk> {
             nodeClock(),
             List.<EventLoop>copyOf(loops),
             control,
-            network.forProcess(control, loops),
-            engine,
+            network.forProcessAt(address, control, loops),
+            former == null ? engine : MemoryProvider.withoutDirectory(Node.TABLES),
             space,
             io,
             io,
             ReadLimiter.NONE,
             time.newRandom(),
-            program.build,
+            former == null
+                ? program.build
+                : new Build(program.build.supported(), Build.GATEWAY.tryMark()),
             memory,
-            program.siteName == null
+            program.siteName == null || former != null
                 ? null
                 : new SitePort(
                     network.forProcess(control, loops), program.siteName, siteAddress(), ""),
             program.thresholds);
-    node = new Node(program.settings, ports, program.decoder, metrics, program.onBroken);
+    NodeSettings settings =
+        former == null
+            ? program.settings
+            : program.settings.asGateway(new NodeName(name + "-" + starts), former);
+    NodeParts.Wiring role =
+        settings.self().peerAnnounce().endsWith(":0")
+            ? context -> new GatewayParts(context, former)
+            : MemberParts::new;
+    node = new Node(role, settings, ports, program.decoder, metrics, program.onBroken);
   }
 
   protected NodeMemory newMemory() {

@@ -49,6 +49,10 @@ final class VirtualLinks implements Network.Links {
   private static final long REDIAL_MILLIS = 100;
 
   private final VirtualNetwork network;
+
+  /** The address of its machine. */
+  private final String place;
+
   private final Member self;
   private final HybridClock clock;
   private final LinkClock linkClock;
@@ -74,12 +78,14 @@ final class VirtualLinks implements Network.Links {
 
   VirtualLinks(
       VirtualNetwork network,
+      String place,
       Member self,
       HybridClock clock,
       Transport.Listener listener,
       Network.Gate gate,
       EventLoop control,
       List<EventLoop> loops) {
+    this.place = place;
     this.network = network;
     this.self = self;
     this.clock = clock;
@@ -91,10 +97,10 @@ final class VirtualLinks implements Network.Links {
     for (int shard = Share.CONTROL; shard < loops.size(); shard++) {
       outbox.add(new ArrayList<>());
     }
-    if (network.listening.putIfAbsent(self.peerAddress(), this) != null) {
-      throw new IllegalStateException("address in use: " + self.peerAddress());
+    if (network.listening.putIfAbsent(place, this) != null) {
+      throw new IllegalStateException("address in use: " + place);
     }
-    VirtualLinks before = network.vanished.remove(self.peerAddress());
+    VirtualLinks before = network.vanished.remove(place);
     if (before != null) {
       List.copyOf(before.peers.values()).forEach(before::unlink);
     }
@@ -120,7 +126,7 @@ final class VirtualLinks implements Network.Links {
       control.execute(() -> listener.onAnswered(address, self));
       return;
     }
-    if (target != null && network.passes(self.peerAddress(), address)) {
+    if (target != null && !target.self.isGateway() && network.passes(place, address)) {
       control.execute(() -> shakeHands(address, target));
     }
     network.time.afterMillis(REDIAL_MILLIS, () -> attempt(address));
@@ -143,7 +149,7 @@ final class VirtualLinks implements Network.Links {
 
   private void onHandShaken(
       String address, VirtualLinks target, String refusal, NodeVersions hello) {
-    if (closed || target.closed || !network.passes(self.peerAddress(), address)) {
+    if (closed || target.closed || !network.passes(place, address)) {
       return;
     }
     answered(address, target.self);
@@ -187,7 +193,7 @@ final class VirtualLinks implements Network.Links {
     links.put(peer.self.name(), link);
     dropped.remove(peer.self.name());
     link.identities.put(self.name(), gate.identity());
-    refusals.remove(peer.self.peerAddress());
+    refusals.remove(peer.place);
     peers.put(peer.self.name(), peer);
     heard.put(peer.self.name(), network.time.monotonicNanos());
     control.execute(() -> {
@@ -285,8 +291,7 @@ final class VirtualLinks implements Network.Links {
     }
     long bytes = network.pipe.sizeBytes().applyAsLong(message);
     ByteBudget budget =
-        link.budgets.computeIfAbsent(
-            self.peerAddress(), from -> new ByteBudget(network.pipe.budgetBytes()));
+        link.budgets.computeIfAbsent(place, from -> new ByteBudget(network.pipe.budgetBytes()));
     return bytes <= network.pipe.maxMessageBytes() && budget.take(bytes)
         ? new Load(bytes, network.pipe.nanos(bytes), () -> budget.giveBack(bytes))
         : null;
@@ -306,7 +311,7 @@ final class VirtualLinks implements Network.Links {
     network.onSent();
     long hybrid = clock.tick();
     long fairNanos = network.delay();
-    boolean isMuted = network.muted.contains(self.peerAddress() + ">" + target.self.peerAddress());
+    boolean isMuted = network.muted.contains(place + ">" + target.place);
     if (load.nanos > 0) {
       network.time.after(load.nanos, load.gone);
     } else {
@@ -319,8 +324,7 @@ final class VirtualLinks implements Network.Links {
         message instanceof Message.Batch batch ? batch.messages() : List.of(message)) {
       List<Message> parts = Wire.parts(one);
       VirtualNetwork.Passage passage =
-          network.weather.passage(
-              self.peerAddress(), target.self.peerAddress(), parts.get(0), fairNanos);
+          network.weather.passage(place, target.place, parts.get(0), fairNanos);
       boolean arrives = link.open && !isMuted && !passage.delaysNanos().isEmpty();
       for (int i = 0; i < parts.size(); i++) {
         network.observer.onSent(self.name(), target.self.name(), parts.get(i), arrives);
@@ -353,21 +357,20 @@ final class VirtualLinks implements Network.Links {
           flight.link.lastArrival.put(lane, arrival);
         }
         network.time.after(
-            arrival - now, () -> flight.target.arrive(self, flight.link, flight.hybrid, arriving));
+            arrival - now, () -> flight.target.arrive(this, flight.link, flight.hybrid, arriving));
       }
     }
   }
 
   void inject(VirtualLinks from, Message message) {
-    arrive(from.self, links.get(from.self.name()), from.clock.tick(), message);
+    arrive(from, links.get(from.self.name()), from.clock.tick(), message);
   }
 
-  private void arrive(Member from, Link link, long hybrid, Message message) {
-    if (closed
-        || !link.open
-        || network.muted.contains(from.peerAddress() + ">" + self.peerAddress())) {
+  private void arrive(VirtualLinks sender, Link link, long hybrid, Message message) {
+    if (closed || !link.open || network.muted.contains(sender.place + ">" + place)) {
       return;
     }
+    Member from = sender.self;
     int shard = Transport.shardOf(message, loops.size());
     home(shard).execute(() -> read(shard, from, hybrid, message));
   }
@@ -401,7 +404,7 @@ final class VirtualLinks implements Network.Links {
   public void close() {
     if (!closed) {
       closed = true;
-      network.listening.remove(self.peerAddress());
+      network.listening.remove(place);
       List.copyOf(peers.values()).forEach(this::unlink);
     }
   }

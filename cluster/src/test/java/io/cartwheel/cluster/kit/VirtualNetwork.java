@@ -106,7 +106,13 @@ public final class VirtualNetwork {
    */
   public Network forProcess(EventLoop control, List<? extends EventLoop> loops) {
     return (self, clock, listener, gate) ->
-        new VirtualLinks(this, self, clock, listener, gate, control, List.copyOf(loops));
+        forProcessAt(self.peerAddress(), control, loops).open(self, clock, listener, gate);
+  }
+
+  /** The same for a process whose faults go by this address, whichever it announces. */
+  public Network forProcessAt(String address, EventLoop control, List<? extends EventLoop> loops) {
+    return (self, clock, listener, gate) ->
+        new VirtualLinks(this, address, self, clock, listener, gate, control, List.copyOf(loops));
   }
 
   /** From now on messages take time and room by their bytes; null for none. */

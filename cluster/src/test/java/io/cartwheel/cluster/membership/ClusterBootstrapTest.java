@@ -10,6 +10,7 @@ import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.kit.Wire;
 import io.cartwheel.cluster.membership.gossip.ClusterBootstrap;
+import io.cartwheel.cluster.membership.gossip.Founding;
 import io.cartwheel.cluster.membership.gossip.FoundingGuard;
 import io.cartwheel.cluster.membership.stored.StartRefusedException;
 import io.cartwheel.cluster.ring.Member;
@@ -369,7 +370,12 @@ class ClusterBootstrapTest {
     Member self = member(0, 1);
     ClusterBootstrap bootstrap =
         new ClusterBootstrap(
-            self, List.of(), 16, SimulatedMember.KEYSPACES, new FoundingGuard(false));
+            self,
+            List.of(),
+            16,
+            SimulatedMember.KEYSPACES,
+            new FoundingGuard(false),
+            new Founding(self.name(), new FoundingGuard(false)));
     assertTrue(bootstrap.form());
     MemberState leaving = MemberState.of(member(1, 2), MemberState.Status.LEAVING);
     bootstrap.onWord(leaving);

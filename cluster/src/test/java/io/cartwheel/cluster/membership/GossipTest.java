@@ -8,6 +8,7 @@ import io.cartwheel.cluster.environment.Memory;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.Wire;
 import io.cartwheel.cluster.membership.gossip.ClusterBootstrap;
+import io.cartwheel.cluster.membership.gossip.Founding;
 import io.cartwheel.cluster.membership.gossip.FoundingGuard;
 import io.cartwheel.cluster.membership.gossip.MembershipView;
 import io.cartwheel.cluster.membership.gossip.RingDigest;
@@ -142,7 +143,12 @@ class GossipTest {
       this.self = self;
       this.formation =
           new ClusterBootstrap(
-              self, List.of(), PARTITIONS, SimulatedMember.KEYSPACES, new FoundingGuard(false));
+              self,
+              List.of(),
+              PARTITIONS,
+              SimulatedMember.KEYSPACES,
+              new FoundingGuard(false),
+              new Founding(self.name(), new FoundingGuard(false)));
       formation.recall(known, 0);
       this.view = view(digest);
       this.gossip =
@@ -172,7 +178,6 @@ class GossipTest {
           formation.keyspaces(),
           SimulatedMember.KEYSPACES,
           NodeNames.NONE,
-          false,
           List.of());
     }
 

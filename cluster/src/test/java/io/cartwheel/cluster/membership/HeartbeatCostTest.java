@@ -89,6 +89,7 @@ class HeartbeatCostTest {
     memory.put(
         "ring", new PersistedRingState(List.of(), new TreeMap<>(), 1, seats, table, null).encode());
     return new Membership(
+        new MemberRole(),
         new MembershipSettings(
             List.of(),
             false,
@@ -186,6 +187,9 @@ class HeartbeatCostTest {
 
     @Override
     public void onTick() {}
+
+    @Override
+    public void onLeaveDue() {}
 
     @Override
     public @Nullable NodeName soleTarget() {

@@ -28,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /** One node reduced to its membership, in virtual time, with a memory that survives its process. */
 public final class SimulatedMember {
@@ -113,6 +112,7 @@ public final class SimulatedMember {
             nodeName, restore.dataId(memory.dataId), address, address + "0", address + "1", "", 1);
     Membership started =
         new Membership(
+            new MemberRole(),
             new MembershipSettings(
                 seeds,
                 false,
@@ -140,7 +140,7 @@ public final class SimulatedMember {
     membership = started;
     Network.Links links =
         network.forProcess(loop, List.of(loop)).open(self, hybrid, wiring(started), started.gate());
-    loop.execute(() -> started.events().start(links, listener(), NOTHING_HELD));
+    loop.execute(() -> started.events().start(links, listener(), HeldForOthers.NOTHING));
   }
 
   void kill() {
@@ -184,29 +184,6 @@ public final class SimulatedMember {
     time.settle();
   }
 
-  private static final HeldForOthers NOTHING_HELD =
-      new HeldForOthers() {
-        @Override
-        public byte[] hintsFor(NodeName peer) {
-          return new byte[0];
-        }
-
-        @Override
-        public boolean isAllHandedOn() {
-          return true;
-        }
-
-        @Override
-        public byte[] handingOn() {
-          return new byte[0];
-        }
-
-        @Override
-        public @Nullable NodeName soleTarget() {
-          return null;
-        }
-      };
-
   private MembershipListener listener() {
     return new MembershipListener() {
       @Override
@@ -232,6 +209,11 @@ public final class SimulatedMember {
 
       @Override
       public void onTick() {}
+
+      @Override
+      public void onLeaveDue() {
+        membership.events().completeLeave(_ -> {});
+      }
     };
   }
 

@@ -15,6 +15,8 @@ import io.cartwheel.cluster.message.CacheMessage;
 import io.cartwheel.cluster.message.ForwardMessages;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
+import io.cartwheel.cluster.node.admin.KeyspaceAdmin;
+import io.cartwheel.cluster.node.admin.RingAdmin;
 import io.cartwheel.cluster.replica.RowProbe;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.request.Result;

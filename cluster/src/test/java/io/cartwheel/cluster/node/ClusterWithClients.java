@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.cartwheel.cluster.kit.TestUpdates;
+import io.cartwheel.cluster.node.admin.DrainAdmin;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,6 +4,7 @@ import static io.cartwheel.cluster.node.SimulatedCluster.keyspace;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.cartwheel.cluster.node.PolicyModel.Name;
+import io.cartwheel.cluster.node.admin.KeyspaceAdmin;
 import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.Defaults;
 import io.cartwheel.cluster.ring.Key;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.Tier;
 import io.cartwheel.cluster.message.ForwardMessages.Write.Kind;
+import io.cartwheel.cluster.node.admin.RingView;
 import io.cartwheel.cluster.request.Coordinator.GetRequest;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Failure;

@@ -8,6 +8,8 @@ import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.Unbounded;
 import io.cartwheel.cluster.membership.stored.Build;
 import io.cartwheel.cluster.message.ForwardMessages.Write.Kind;
+import io.cartwheel.cluster.node.admin.RingView;
+import io.cartwheel.cluster.node.member.MemberParts;
 import io.cartwheel.cluster.request.Coordinator.GetRequest;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Result;
@@ -101,6 +103,7 @@ final class NettyCluster implements AutoCloseable {
     metrics[i] = new MetricRegistry();
     nodes[i] =
         NettyNode.open(
+            MemberParts::new,
             new NodeSettings(
                 "sockets",
                 32,

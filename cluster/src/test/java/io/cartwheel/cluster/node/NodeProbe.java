@@ -6,6 +6,9 @@ import io.cartwheel.cluster.coordinate.CoordinatorShard;
 import io.cartwheel.cluster.handoff.Handoff;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.node.admin.NodeAdmin;
+import io.cartwheel.cluster.node.member.MemberParts;
+import io.cartwheel.cluster.node.member.MemberProbe;
 import io.cartwheel.cluster.replica.hashtree.HashRoots;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.cache.RowCache;
@@ -34,7 +37,9 @@ public final class NodeProbe {
 
   /** What the node holds for clients' requests, other than memory, in words; null for nothing. */
   public static String holdings(Node node) {
-    if (!node.services.requests.transactions.isIdle()) {
+    if (!node.requests.transactions.isIdle()
+        || (node.parts instanceof MemberParts member
+            && !MemberProbe.participants(member).isIdle())) {
       return "locks, or places in the lines for them";
     } else if (hasBlockedClients(node)) {
       return "places of blocked clients";
@@ -44,7 +49,7 @@ public final class NodeProbe {
 
   /** Whether any line of this coordinator has a place. */
   public static boolean hasBlockedClients(Node node) {
-    return node.services.requests.notices.hasBlockedClients();
+    return node.requests.notices.hasBlockedClients();
   }
 
   /** Who owns a key, as the node sees it. */
@@ -58,7 +63,7 @@ public final class NodeProbe {
   }
 
   public static RowStore rows(Node node, int shard) {
-    return node.data.replica.rows(shard);
+    return MemberProbe.replica(member(node)).rows(shard);
   }
 
   /** Floods a shard's row cache of at most so many bytes with items of a list that nobody reads. */
@@ -124,7 +129,7 @@ public final class NodeProbe {
 
   /** How much the coordinators have under way. */
   static int inFlight(Node node) {
-    return node.services.requests.coordinators.stream().mapToInt(CoordinatorShard::inFlight).sum();
+    return node.requests.coordinators.stream().mapToInt(CoordinatorShard::inFlight).sum();
   }
 
   static HybridClock clock(Node node) {
@@ -132,20 +137,24 @@ public final class NodeProbe {
   }
 
   static HashRoots roots(Node node) {
-    return node.data.replica.roots();
+    return MemberProbe.replica(member(node)).roots();
   }
 
   /** Which of its replicas are current; to be asked on the loop of the partition's shard. */
   static ReplicaSyncState freshness(Node node) {
-    return node.data.freshness;
+    return MemberProbe.freshness(member(node));
   }
 
   static Handoff handoff(Node node) {
-    return node.services.maintenance.handoff;
+    return (Handoff) node.parts.common().held();
   }
 
   /** Injects a message, as if the node had sent it. */
   static void send(Node node, int shard, NodeName to, Message message) {
-    node.outbox.send(shard, to, message);
+    node.requests.layer.outbox.send(shard, to, message);
+  }
+
+  private static MemberParts member(Node node) {
+    return (MemberParts) node.parts;
   }
 }

@@ -8,8 +8,10 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
-import io.cartwheel.cluster.node.SnapshotAdmin.Callback;
-import io.cartwheel.cluster.node.SnapshotAdmin.Status;
+import io.cartwheel.cluster.node.admin.SnapshotAdmin;
+import io.cartwheel.cluster.node.admin.SnapshotAdmin.Callback;
+import io.cartwheel.cluster.node.admin.SnapshotAdmin.Status;
+import io.cartwheel.cluster.node.member.NodeSnapshots;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.Key;

@@ -14,6 +14,7 @@ import io.cartwheel.cluster.collection.ListPosition;
 import io.cartwheel.cluster.kit.TestLists;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
+import io.cartwheel.cluster.node.admin.RingAdmin;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.TransactionRun;
 import io.cartwheel.cluster.restore.RestoreService;

@@ -13,6 +13,8 @@ import io.cartwheel.cluster.membership.stored.StartRefusedException;
 import io.cartwheel.cluster.membership.stored.StoredRing;
 import io.cartwheel.cluster.message.StreamMessages.FetchPage;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
+import io.cartwheel.cluster.node.admin.SnapshotAdmin;
+import io.cartwheel.cluster.node.member.SalvageCheck;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.ring.FileKeyspaces;
 import io.cartwheel.cluster.ring.Keyspaces;

@@ -26,6 +26,7 @@ import io.cartwheel.cluster.message.SiteMessages;
 import io.cartwheel.cluster.message.StreamMessages;
 import io.cartwheel.cluster.message.SystemMessages;
 import io.cartwheel.cluster.message.TransactionMessages;
+import io.cartwheel.cluster.node.admin.KeyspaceAdmin;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.Database;

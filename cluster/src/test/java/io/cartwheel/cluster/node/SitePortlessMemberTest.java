@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
+import io.cartwheel.cluster.node.admin.RingAdmin;
 import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.SharedSettings;

@@ -14,6 +14,7 @@ import io.cartwheel.cluster.kit.LastingFault;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.message.SiteMessages;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
+import io.cartwheel.cluster.node.admin.RingAdmin;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.version.Row;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.Tier;
+import io.cartwheel.cluster.node.admin.RingAdmin;
 import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.ring.EntryId;

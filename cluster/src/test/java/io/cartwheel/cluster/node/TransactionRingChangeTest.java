@@ -12,6 +12,8 @@ import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.TransactionMessages.Lock;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
+import io.cartwheel.cluster.node.admin.RingAdmin;
+import io.cartwheel.cluster.node.admin.RingView;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.TransactionRun;
 import io.cartwheel.cluster.ring.MemberState;

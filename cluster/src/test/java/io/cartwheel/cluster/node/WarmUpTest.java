@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.Tier;
+import io.cartwheel.cluster.node.admin.DrainAdmin;
+import io.cartwheel.cluster.node.member.WarmUp;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.NodeName;
 import java.util.List;

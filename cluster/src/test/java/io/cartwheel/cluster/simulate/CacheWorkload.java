@@ -3,7 +3,7 @@ package io.cartwheel.cluster.simulate;
 import io.cartwheel.cluster.eviction.EvictionMetrics;
 import io.cartwheel.cluster.kit.CacheWrite;
 import io.cartwheel.cluster.kit.SimulatedTime;
-import io.cartwheel.cluster.node.KeyspaceAdmin;
+import io.cartwheel.cluster.node.admin.KeyspaceAdmin;
 import io.cartwheel.cluster.replica.RowProbe;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.ring.Database;

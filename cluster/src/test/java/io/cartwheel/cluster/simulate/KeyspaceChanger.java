@@ -1,8 +1,8 @@
 package io.cartwheel.cluster.simulate;
 
 import io.cartwheel.cluster.kit.SimulatedTime;
-import io.cartwheel.cluster.node.KeyspaceAdmin;
 import io.cartwheel.cluster.node.NodeProbe;
+import io.cartwheel.cluster.node.admin.KeyspaceAdmin;
 import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.KeyspaceChange;

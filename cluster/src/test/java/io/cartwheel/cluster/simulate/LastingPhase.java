@@ -6,7 +6,7 @@ import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.message.MergeMessages;
 import io.cartwheel.cluster.node.NodeProbe;
 import io.cartwheel.cluster.node.ProgressOracle;
-import io.cartwheel.cluster.node.RingAdmin;
+import io.cartwheel.cluster.node.admin.RingAdmin;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.state.Condition;
 import java.util.List;

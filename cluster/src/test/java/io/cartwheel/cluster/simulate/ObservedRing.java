@@ -1,8 +1,8 @@
 package io.cartwheel.cluster.simulate;
 
-import io.cartwheel.cluster.node.KeyspaceAdmin;
 import io.cartwheel.cluster.node.NodeProbe;
-import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.node.admin.KeyspaceAdmin;
+import io.cartwheel.cluster.node.admin.RingView;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.KeyspaceChange;
 import io.cartwheel.cluster.ring.MemberState;

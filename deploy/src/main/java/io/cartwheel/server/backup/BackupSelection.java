@@ -50,8 +50,8 @@ record BackupSelection(SegmentReader segments, RestoreOptions options) {
     return manifest().id() + "/" + Chunk.sha256(what.getBytes(StandardCharsets.UTF_8));
   }
 
-  Definitions definitions() throws IOException {
-    return Definitions.decode(segments.chunks().get(manifest().definitions()));
+  ClusterDefinitions definitions() throws IOException {
+    return ClusterDefinitions.decode(segments.chunks().get(manifest().definitions()));
   }
 
   /** The keyspace that a written key has in the backup. */

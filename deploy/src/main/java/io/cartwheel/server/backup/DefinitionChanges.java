@@ -23,17 +23,18 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Says what restoring {@link Definitions} changes in a target. It never shows a password's hash.
+ * Says what restoring {@link ClusterDefinitions} changes in a target. It never shows a password's
+ * hash.
  */
 final class DefinitionChanges {
   private static final Pattern LIBRARY_NAME = Pattern.compile("(?i)\\A#!.*\\bname=[\"']?(\\w+)");
 
   private record KeyspaceSettings(Consistency level, String text) {}
 
-  private final Definitions backup;
+  private final ClusterDefinitions backup;
   private final Mode mode;
 
-  DefinitionChanges(Definitions backup, Mode mode) {
+  DefinitionChanges(ClusterDefinitions backup, Mode mode) {
     this.backup = backup;
     this.mode = mode;
   }

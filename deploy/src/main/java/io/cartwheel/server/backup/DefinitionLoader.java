@@ -19,19 +19,22 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Restores {@link Definitions} with the commands that an operator would use. Each step may be
- * repeated. In a merge, what the target has under the same name stays.
+ * Restores {@link ClusterDefinitions} with the commands that an operator would use. Each step may
+ * be repeated. In a merge, what the target has under the same name stays.
  */
 final class DefinitionLoader {
   private static final long POLL_MILLIS = 100;
 
   private final RedisConnection target;
-  private final Definitions definitions;
+  private final ClusterDefinitions definitions;
   private final boolean keepsExisting;
   private final Listener listener;
 
   DefinitionLoader(
-      RedisConnection target, Definitions definitions, boolean keepsExisting, Listener listener) {
+      RedisConnection target,
+      ClusterDefinitions definitions,
+      boolean keepsExisting,
+      Listener listener) {
     this.target = target;
     this.definitions = definitions;
     this.keepsExisting = keepsExisting;

@@ -35,7 +35,7 @@ record KeptDefinitions(BackupSelection selection, RedisConnection target, Listen
     if (!options.selectsAll() || !options.part().isFirst() || !(hasKeys || isInUse())) {
       return skipped;
     }
-    Definitions all = selection.definitions();
+    ClusterDefinitions all = selection.definitions();
     if (!options.asked().contains(Kind.USERS)
         && skipped.add(Kind.USERS)
         && !all.users().isEmpty()) {

@@ -59,7 +59,7 @@ final class KeyLoader {
         new SiblingChoice(
             selection.originalKeyspaces(),
             KeyspaceLine.keyspacesOf(target),
-            TargetLimits.of(target),
+            RestoreLimits.of(target),
             clock.askedMillis());
     this.overwriter = new Overwriter(connections, siblings, clock::nowMillis);
   }

@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * @param clusterId empty in a backup of release 1.0.0
  * @param largest the greatest of each size among its keys; null in a backup of 1.6.0 or earlier
  * @param drop null if the backup is good
- * @param definitions the chunk with the {@link Definitions}
+ * @param definitions the chunk with the {@link ClusterDefinitions}
  * @param bytes of all its chunks
  */
 public record Manifest(

@@ -94,7 +94,7 @@ public final class RestoreJob {
     try (RedisConnection target = RedisConnection.open(url)) {
       RestorePlan.Start plan =
           new RestorePlan(selection, new PositionStore(target, part, id), listener).make();
-      return new DryRun(selection, plan.verdict(), target)
+      return new Forecaster(selection, plan.verdict(), target)
           .count(plan.position().run().mode(), listener);
     }
   }

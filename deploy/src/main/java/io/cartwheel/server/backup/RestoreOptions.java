@@ -71,7 +71,7 @@ public record RestoreOptions(
     }
   }
 
-  /** The kinds of {@link Definitions}. */
+  /** The kinds of {@link ClusterDefinitions}. */
   public enum Kind {
     KEYSPACES,
     FUNCTIONS,
@@ -99,8 +99,8 @@ public record RestoreOptions(
   }
 
   /**
-   * Definitions belong to the whole cluster. So a restore of some keys leaves them alone, and so do
-   * all parts but the first.
+   * ClusterDefinitions belong to the whole cluster. So a restore of some keys leaves them alone,
+   * and so do all parts but the first.
    */
   boolean restores(Kind kind, Set<Kind> allSkipped) {
     return selectsAll() && part.isFirst() && !allSkipped.contains(kind);

@@ -24,7 +24,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 record RestoredUsers(List<byte[]> lines, boolean keepsPassword) {
-  static RestoredUsers of(Definitions backup, RedisConnection target) throws IOException {
+  static RestoredUsers of(ClusterDefinitions backup, RedisConnection target) throws IOException {
     List<byte[]> lines = new ArrayList<>(backup.users());
     boolean keepsPassword = false;
     for (int i = 0; i < lines.size(); i++) {

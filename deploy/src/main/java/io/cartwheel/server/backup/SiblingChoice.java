@@ -20,7 +20,7 @@ import java.util.function.Function;
  * @param nowMillis the target's time
  */
 record SiblingChoice(
-    Function<Key, Keyspace> source, Keyspaces target, TargetLimits limits, long nowMillis) {
+    Function<Key, Keyspace> source, Keyspaces target, RestoreLimits limits, long nowMillis) {
   /** Returns the same group if it is to be written as it is. */
   RecordGroup of(RecordGroup group) {
     if (!group.hasSiblings()) {

@@ -40,8 +40,8 @@ final class TargetCheck {
     Run run = start.run();
     boolean defines =
         start.chunk() == RestorePosition.PREPARING && !run.isStarted() && options.selectsAll();
-    Definitions definitions = selection.definitions();
-    TargetLimits limits = TargetLimits.of(target);
+    ClusterDefinitions definitions = selection.definitions();
+    RestoreLimits limits = RestoreLimits.of(target);
     List<Map<String, String>> members = members();
     requireRightToLoad();
     warnOfLowDisks(members);
@@ -102,7 +102,7 @@ final class TargetCheck {
     }
   }
 
-  private static void requireShort(String what, List<byte[]> all, String kind, TargetLimits limits)
+  private static void requireShort(String what, List<byte[]> all, String kind, RestoreLimits limits)
       throws IOException {
     int longest = all.stream().mapToInt(code -> code.length).max().orElse(0);
     if (longest > limits.maxValueBytes()) {

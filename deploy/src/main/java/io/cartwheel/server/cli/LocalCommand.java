@@ -3,19 +3,14 @@ package io.cartwheel.server.cli;
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.setup.KeyspacePlan;
-import io.cartwheel.server.support.Shell;
 import io.cartwheel.server.support.UserError;
 import io.cartwheel.server.tls.LocalAuthority;
-import java.io.File;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocketFactory;
@@ -33,14 +28,6 @@ import picocli.CommandLine.Option;
 final class LocalCommand implements Callable<Integer> {
   private static final int MAX_NODES = 9;
 
-  /** The default in a node's settings. */
-  private static final int CLUSTER_PORT_OFFSET = 1_000;
-
-  private static final int HTTP_PORT_OFFSET = 2_000;
-  private static final int PEER_PORT_OFFSET = 10_000;
-
-  private static final int SENTINEL_PORT_OFFSET = 20_000;
-  private static final int MAX_PORT = 65_535;
   private static final int RECOMMENDED_GATEWAY_PORT = 7010;
 
   @Option(
@@ -125,12 +112,7 @@ final class LocalCommand implements Callable<Integer> {
           "Also run a gateway at this port, whose clients outlast the failure of any node.")
   private int givenGatewayPort;
 
-  private final Class<?> main;
-
-  /** Changed under this object's monitor, and not once it is stopping. */
-  private final List<LocalNode> started = new ArrayList<>();
-
-  private volatile boolean stopping;
+  private final LocalProcesses processes;
   private String secret = "";
 
   static final class SiteCount extends WholeNumber {
@@ -149,24 +131,12 @@ final class LocalCommand implements Callable<Integer> {
    * @param main the class that runs a node when it is told {@code server}
    */
   LocalCommand(Class<?> main) {
-    this.main = main;
+    this.processes = new LocalProcesses(main);
   }
 
   @Override
   public Integer call() {
-    int lastOffset =
-        sentinel ? SENTINEL_PORT_OFFSET : sites > 1 ? LocalSites.PORT_OFFSET : PEER_PORT_OFFSET;
-    int lastNode = offsets().max().orElseThrow();
-    if (port + lastNode + lastOffset > MAX_PORT) {
-      throw UserError.usage(
-          "option --port is '"
-              + port
-              + "'; allowed: up to "
-              + (MAX_PORT - lastOffset - lastNode)
-              + ", because each node also uses its"
-              + " port + "
-              + lastOffset);
-    }
+    ports().requireInRange();
     if (fsync != null && !KeyspacePlan.FSYNC_MODES.contains(fsync)) {
       throw UserError.usage(
           "option --fsync is '"
@@ -189,8 +159,8 @@ final class LocalCommand implements Callable<Integer> {
     first = usesTls ? first.withTls(prepareTls()) : first;
     List<LocalMembers> members = LocalMembers.prepare(directory(), sites(first), wish);
     members.stream().flatMap(site -> site.nodes().stream()).forEach(this::completeSettings);
-    String console = consoleAddress();
-    Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "stop"));
+    String console = ports().consoleAddress(usesTls);
+    Runtime.getRuntime().addShutdownHook(new Thread(processes::stop, "stop"));
     System.out.println(
         "starting "
             + nodes
@@ -200,7 +170,7 @@ final class LocalCommand implements Callable<Integer> {
             + directory());
     for (LocalMembers site : members) {
       for (LocalNode node : site.nodes()) {
-        if (!tryStart(node)) {
+        if (!processes.tryStart(node)) {
           return 0;
         }
       }
@@ -212,23 +182,8 @@ final class LocalCommand implements Callable<Integer> {
     if (gatewayPort() != 0 && !tryStartGateway(first)) {
       return 0;
     }
-    report(console);
-    CountDownLatch left = new CountDownLatch(started.size());
-    for (LocalNode node : started) {
-      node.process()
-          .onExit()
-          .thenAccept(process -> {
-            sayDied(node, process);
-            left.countDown();
-          });
-    }
-    awaitEnd(left);
-    if (!stopping) {
-      throw new UserError(
-          UserError.OTHER,
-          "all nodes have ended, so this does, too; their logs say why: "
-              + directory().resolve("node-*").resolve(started.get(0).log().getFileName()));
-    }
+    processes.report(ports(), usesTls ? certificates().redisCliOptions() : List.of(), console);
+    processes.awaitEnd(directory());
     return 0;
   }
 
@@ -238,7 +193,7 @@ final class LocalCommand implements Callable<Integer> {
       int from = site * LocalSites.STRIDE;
       List<LocalNode> members =
           IntStream.range(from, from + nodes).mapToObj(i -> member(first, i)).toList();
-      all.add(new LocalMembers.Site(members, seeds(from), secret));
+      all.add(new LocalMembers.Site(members, ports().seeds(from), secret));
     }
     return all;
   }
@@ -271,19 +226,14 @@ final class LocalCommand implements Callable<Integer> {
             first.at(first.host(), gatewayPort()),
             directory().resolve("gateway"),
             tlsOverrides(gatewayPort()));
-    gateway.prepare(seeds(0), secret);
+    gateway.prepare(ports().seeds(0), secret);
     gateway.require("resp.port", String.valueOf(gatewayPort()));
     gateway.require("node.role", "gateway");
-    if (!tryStart(gateway)) {
+    if (!processes.tryStart(gateway)) {
       return false;
     }
     gateway.awaitServing(false);
     return true;
-  }
-
-  /** How far each node's port is from the first. */
-  private IntStream offsets() {
-    return IntStream.range(0, sites * LocalSites.STRIDE).filter(i -> i % LocalSites.STRIDE < nodes);
   }
 
   /** The launcher names the plain default, which depends on how Cartwheel is installed. */
@@ -291,6 +241,10 @@ final class LocalCommand implements Callable<Integer> {
     Path plain = Path.of(System.getProperty("cartwheel-local-dir", ".cartwheel/local"));
     Path byDefault = isRecommended ? plain.resolveSibling("app") : plain;
     return (givenDirectory == null ? byDefault : givenDirectory).toAbsolutePath().normalize();
+  }
+
+  private LocalPorts ports() {
+    return new LocalPorts(port, nodes, sites, sentinel, gatewayPort(), givenGatewayPort != 0);
   }
 
   /** 0 for no gateway. */
@@ -309,22 +263,7 @@ final class LocalCommand implements Callable<Integer> {
   }
 
   private void prepare() {
-    for (int i : offsets().toArray()) {
-      if (sites > 1) {
-        requireFree(port + i + LocalSites.PORT_OFFSET);
-      }
-      for (int offset : new int[] {0, CLUSTER_PORT_OFFSET, PEER_PORT_OFFSET}) {
-        requireFree(port + i + offset);
-      }
-      if (sentinel) {
-        requireFree(port + i + SENTINEL_PORT_OFFSET);
-      }
-    }
-    // Last, because another port for the gateway does not help where the whole cluster runs.
-    if (gatewayPort() != 0 && !isFree(gatewayPort())) {
-      throw new UserError(
-          UserError.OTHER, "port " + gatewayPort() + " is in use; give --gateway another");
-    }
+    ports().requireFree();
     Path shape = directory().resolve("cluster");
     String mine = "nodes=" + nodes + " port=" + port + (sites == 1 ? "" : " sites=" + sites);
     try {
@@ -366,22 +305,6 @@ final class LocalCommand implements Callable<Integer> {
     }
   }
 
-  private void requireFree(int port) {
-    if (port == gatewayPort()) {
-      throw UserError.usage(
-          givenGatewayPort == 0
-              ? "a node uses port "
-                  + port
-                  + ", that of the recommended gateway; give --gateway another"
-              : "option --gateway is '" + port + "', a port that a node uses");
-    }
-    if (!isFree(port)) {
-      throw new UserError(
-          UserError.OTHER,
-          "port " + port + " is in use; stop what uses it, or choose other ports with --port");
-    }
-  }
-
   /** Not written to the node's file, so that the next start can choose otherwise. */
   private List<String> overrides(int node) {
     List<String> overrides = new ArrayList<>();
@@ -392,7 +315,7 @@ final class LocalCommand implements Callable<Integer> {
       overrides.add("-Dcartwheel.resp.mode=standalone");
     }
     if (sentinel) {
-      overrides.add("-Dcartwheel.sentinel.port=" + (port + node + SENTINEL_PORT_OFFSET));
+      overrides.add("-Dcartwheel.sentinel.port=" + (port + node + LocalPorts.SENTINEL_OFFSET));
     }
     overrides.addAll(tlsOverrides(port + node));
     return overrides;
@@ -414,128 +337,5 @@ final class LocalCommand implements Callable<Integer> {
           .forEach(setting -> overrides.add("-D" + setting));
     }
     return overrides;
-  }
-
-  private static boolean isFree(int port) {
-    try (ServerSocket probe = new ServerSocket()) {
-      probe.setReuseAddress(true);
-      probe.bind(new java.net.InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-      return true;
-    } catch (IOException e) {
-      return false;
-    }
-  }
-
-  /** Any node serves it, and one whose port is taken starts without. Ask before they start. */
-  private String consoleAddress() {
-    for (int http = port + HTTP_PORT_OFFSET; http < port + HTTP_PORT_OFFSET + nodes; http++) {
-      if (isFree(http)) {
-        return (usesTls ? "https" : "http") + "://127.0.0.1:" + http + "/";
-      }
-    }
-    return "none, because port " + (port + HTTP_PORT_OFFSET) + " is in use";
-  }
-
-  private List<String> seeds(int firstNode) {
-    List<String> seeds = new ArrayList<>();
-    for (int i = 0; i < nodes; i++) {
-      seeds.add("127.0.0.1:" + (port + firstNode + i + PEER_PORT_OFFSET));
-    }
-    return seeds;
-  }
-
-  private void report(String console) {
-    for (LocalNode node : started) {
-      System.out.println();
-      System.out.println(node.title() + ": port " + node.port() + ", pid " + node.process().pid());
-      System.out.println("  log    " + node.log());
-      System.out.println("  again  " + node.commandLine());
-    }
-    System.out.println();
-    String cli = "redis-cli";
-    for (String option : usesTls ? certificates().redisCliOptions() : List.<String>of()) {
-      cli += " " + Shell.quote(option);
-    }
-    System.out.println("connect to any node:  " + cli + " -p " + port);
-    System.out.println(
-        "as a Redis Cluster:   "
-            + cli
-            + " --cluster info 127.0.0.1:"
-            + (port + CLUSTER_PORT_OFFSET));
-    if (gatewayPort() != 0) {
-      System.out.println("through the gateway:  " + cli + " -p " + gatewayPort());
-    }
-    if (sentinel) {
-      System.out.println(
-          "through Sentinel:     "
-              + cli
-              + " -p "
-              + (port + SENTINEL_PORT_OFFSET)
-              + " SENTINEL GET-MASTER-ADDR-BY-NAME mymaster");
-    }
-    for (int site = 1; site < sites; site++) {
-      System.out.println(
-          "at "
-              + LocalSites.name(site)
-              + ":            "
-              + cli
-              + " -p "
-              + (port + site * LocalSites.STRIDE));
-    }
-    System.out.println("web console:          " + console);
-    if (!onPath("redis-cli")) {
-      System.out.println(
-          "redis-cli is not installed; get it with: sudo apt-get install -y redis-tools");
-    }
-    System.out.println("Ctrl-C stops all nodes.");
-    System.out.flush();
-  }
-
-  private void sayDied(LocalNode node, Process process) {
-    if (!stopping) {
-      System.out.println(
-          node.title()
-              + " (port "
-              + node.port()
-              + ", pid "
-              + process.pid()
-              + ") has ended with code "
-              + process.exitValue()
-              + "; start it again: "
-              + node.commandLine());
-      System.out.flush();
-    }
-  }
-
-  /** Refuses after Ctrl-C, because nothing would stop that node. */
-  private synchronized boolean tryStart(LocalNode node) {
-    if (!stopping) {
-      node.start(main);
-      started.add(node);
-    }
-    return !stopping;
-  }
-
-  private synchronized void stop() {
-    stopping = true;
-    started.forEach(LocalNode::beginStop);
-    started.forEach(LocalNode::awaitEnd);
-  }
-
-  private static void awaitEnd(CountDownLatch left) {
-    try {
-      left.await();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  private static boolean onPath(String program) {
-    for (String part : System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1)) {
-      if (!part.isEmpty() && Files.isExecutable(Path.of(part, program))) {
-        return true;
-      }
-    }
-    return false;
   }
 }

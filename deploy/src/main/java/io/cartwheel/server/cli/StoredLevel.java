@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public sealed interface StoredLevel {
   /** The main class that prints a {@link #line} for each settings file. */
-  String READER = "io.cartwheel.server.StoredLevelReader";
+  String READER = "io.cartwheel.server.process.StoredLevelReader";
 
   /** Tells the reader's answers from the lines of its log. */
   String MARK = "stored level: ";

@@ -1,6 +1,6 @@
 package io.cartwheel.server.console;
 
-import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.node.admin.RingView;
 import io.cartwheel.cluster.ring.DepartedGateway;
 import java.util.ArrayList;
 import java.util.Collection;

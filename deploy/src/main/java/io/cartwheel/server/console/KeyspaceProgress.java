@@ -1,7 +1,7 @@
 package io.cartwheel.server.console;
 
-import io.cartwheel.cluster.node.KeyspaceAdmin;
-import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.node.admin.KeyspaceAdmin;
+import io.cartwheel.cluster.node.admin.RingView;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Ownership;

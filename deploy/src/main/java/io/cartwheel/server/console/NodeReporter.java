@@ -4,7 +4,7 @@ import com.codahale.metrics.Counting;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.Metric;
 import io.cartwheel.cluster.inspect.Inspector;
-import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.node.admin.RingView;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.state.NodeState;
 import io.cartwheel.cluster.transport.frame.TransportMetrics;
@@ -65,8 +65,7 @@ public final class NodeReporter implements Inspector.Reporter {
     } else if (name.startsWith(Reports.DISMISSAL_OF)) {
       String gateway = name.substring(Reports.DISMISSAL_OF.length());
       reply.accept(Json.write(node.ring().dismissGateway(gateway)));
-    } else if (name.equals(Reports.DETAILS) && node.ring().isGateway()) {
-      replyOnWorker(() -> details(Map.of()), reply);
+
     } else if (name.equals(Reports.DETAILS)) {
       inspector.hintCounts(hints -> replyOnWorker(() -> details(hints), reply));
     } else if (name.startsWith(Reports.DETAILS_OF)) {

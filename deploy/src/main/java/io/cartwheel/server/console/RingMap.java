@@ -1,6 +1,6 @@
 package io.cartwheel.server.console;
 
-import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.node.admin.RingView;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Ownership;
 import java.util.ArrayList;

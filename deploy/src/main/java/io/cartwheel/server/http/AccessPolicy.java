@@ -62,7 +62,7 @@ public final class AccessPolicy {
   }
 
   private boolean hasMetricsPassword(Request request) {
-    Credentials credentials = request.credentials();
+    BasicLogin credentials = request.credentials();
     return metricsPassword.length > 0
         && credentials != null
         && MessageDigest.isEqual(credentials.password(), metricsPassword);
@@ -70,7 +70,7 @@ public final class AccessPolicy {
 
   private @Nullable Response signIn(Request request) {
     Account anonymous = authenticator.anonymous();
-    Credentials credentials = request.credentials();
+    BasicLogin credentials = request.credentials();
     // Where no password is needed, credentials that name no user are those of a proxy in front.
     if (credentials != null
         && (anonymous == null || authenticator.isNamedUser(credentials.user()))) {

@@ -27,7 +27,7 @@ public interface Authenticator {
   boolean hasNamedUsers();
 
   /** Null if the credentials are wrong, which has then been logged. */
-  @Nullable Account authenticate(Credentials credentials, InetSocketAddress client);
+  @Nullable Account authenticate(BasicLogin credentials, InetSocketAddress client);
 
   /** Why a user may not run a command, which has then been logged; null if it may. */
   @Nullable String denial(Account account, InetSocketAddress client, byte[][] command);

@@ -92,7 +92,7 @@ public final class Request {
   }
 
   /** The credentials that the client has sent, whether or not they are valid. */
-  @Nullable Credentials credentials() {
-    return Credentials.parse(header("Authorization"));
+  @Nullable BasicLogin credentials() {
+    return BasicLogin.parse(header("Authorization"));
   }
 }

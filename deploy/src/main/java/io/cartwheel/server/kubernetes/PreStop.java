@@ -139,7 +139,9 @@ public final class PreStop {
       // The drain keeps members from admitting it; the next round shows if one just has.
       return release("the node is in no ring", ROUND_MILLIS);
     } else if (own == null) {
-      return release("the node has left the ring", LINGER_MILLIS);
+      // It is a gateway now, which has nothing to drain.
+      timer.sleep(LINGER_MILLIS);
+      return "the node has left the ring";
     } else if (status.members().size() == 1) {
       return "the node is the only member";
     }

@@ -7,7 +7,7 @@ import static io.cartwheel.cluster.metric.Metric.gauge;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.metric.Metric;
-import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.node.admin.RingView;
 import io.cartwheel.cluster.ring.Load;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.state.Condition;
@@ -42,7 +42,7 @@ public final class StateGauges {
           new Computed(
               gauge(
                   "lease.missing",
-                  "1 if this gateway or former member has no lease, and so refuses data commands, else 0"),
+                  "1 if this gateway has no lease, and so refuses data commands, else 0"),
               node -> lacksLease(node.ring()) ? 1 : 0),
           new Computed(
               gauge("members", "nodes that belong to the cluster"),

@@ -61,7 +61,7 @@ final class CaSubject implements Subject {
   }
 
   @Override
-  public List<String> deliver(Site site, List<Site> all, Survey survey, boolean locksOut) {
+  public List<String> deliver(Site site, List<Site> all, ClusterNodes survey, boolean locksOut) {
     return List.of();
   }
 

@@ -38,7 +38,7 @@ final class PasswordSubject implements Subject {
   }
 
   @Override
-  public List<Lack> harmedByOffer(Site site, Survey survey) {
+  public List<Lack> harmedByOffer(Site site, ClusterNodes survey) {
     Credentials credentials = site.credentials();
     if (credentials.history().isPasswordShared()) {
       return List.of();
@@ -58,7 +58,7 @@ final class PasswordSubject implements Subject {
 
   /** A copy of the directory, or a recovered one, may lack the applications' password. */
   @Override
-  public List<Lack> harmedByFinish(List<Site> all, Survey survey) {
+  public List<Lack> harmedByFinish(List<Site> all, ClusterNodes survey) {
     List<String> unknown = new ArrayList<>(survey.acceptedPasswords());
     for (Site site : all) {
       unknown.remove(Fingerprint.of(site.credentials().password().current()));
@@ -72,7 +72,7 @@ final class PasswordSubject implements Subject {
   }
 
   @Override
-  public boolean isHalfFinished(Site site, Survey survey) {
+  public boolean isHalfFinished(Site site, ClusterNodes survey) {
     List<String> former = site.credentials().history().list(History.Topic.FORMER_PASSWORDS);
     return stage(site.credentials()) == Stage.SETTLED
         && survey.acceptedPasswords().stream().anyMatch(former::contains);
@@ -103,7 +103,7 @@ final class PasswordSubject implements Subject {
   }
 
   @Override
-  public List<String> deliver(Site site, List<Site> all, Survey survey, boolean locksOut) {
+  public List<String> deliver(Site site, List<Site> all, ClusterNodes survey, boolean locksOut) {
     // A node that is cut off, or waits to join, would keep its change until it merges with later
     // ones, into only the passwords that both sides have.
     List<NodeView> majority = survey.majority();

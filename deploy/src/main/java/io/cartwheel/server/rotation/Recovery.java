@@ -72,7 +72,7 @@ public final class Recovery {
       }
     }
     nodes.addAll(given);
-    for (MemberReport.Gateway gateway : Survey.connectedGateways(reports).values()) {
+    for (MemberReport.Gateway gateway : ClusterNodes.connectedGateways(reports).values()) {
       // A member that has left also serves as a gateway, but has no such folder.
       if ("gateway".equals(gateway.settings().get("node.role"))
           && Address.isValid(gateway.address())) {

@@ -41,7 +41,7 @@ public final class Rotation {
   private final List<Site> sites;
   private final boolean isForced;
   private final Consumer<String> output;
-  private final Map<Site, Survey> surveys = new LinkedHashMap<>();
+  private final Map<Site, ClusterNodes> surveys = new LinkedHashMap<>();
 
   /**
    * @param directories one for each of the linked sites
@@ -124,7 +124,7 @@ public final class Rotation {
         SUBJECTS.stream().filter(one -> one.word().equals(word)).findFirst().orElseThrow();
     survey();
     for (Site site : sites) {
-      Survey survey = Objects.requireNonNull(surveys.get(site));
+      ClusterNodes survey = Objects.requireNonNull(surveys.get(site));
       requireOwnCluster(site, survey);
       if (subject.concernsLinkedSites() && survey.sites() > sites.size() && !isForced) {
         throw new UserError(
@@ -142,7 +142,7 @@ public final class Rotation {
   }
 
   /** An old copy of the directory must not take the cluster back to its values. */
-  private static void requireOwnCluster(Site site, Survey survey) {
+  private static void requireOwnCluster(Site site, ClusterNodes survey) {
     Credentials credentials = site.credentials();
     List<String> known = new ArrayList<>(credentials.history().list(History.Topic.FORMER_SECRETS));
     if (!known.isEmpty()) {
@@ -203,7 +203,7 @@ public final class Rotation {
 
   private List<String> deliver(Subject subject) throws IOException {
     List<String> failures = new ArrayList<>();
-    for (Map.Entry<Site, Survey> site : surveys.entrySet()) {
+    for (Map.Entry<Site, ClusterNodes> site : surveys.entrySet()) {
       failures.addAll(subject.deliver(site.getKey(), sites, site.getValue(), isForced));
     }
     return failures;
@@ -240,7 +240,7 @@ public final class Rotation {
 
   private List<Lack> lacks(List<Subject> subjects) throws IOException {
     List<Lack> lacks = new ArrayList<>();
-    for (Map.Entry<Site, Survey> site : surveys.entrySet()) {
+    for (Map.Entry<Site, ClusterNodes> site : surveys.entrySet()) {
       for (NodeView node : site.getValue().nodes()) {
         Optional<ReportedCredentials> has = node.credentials();
         if (has.isEmpty()) {

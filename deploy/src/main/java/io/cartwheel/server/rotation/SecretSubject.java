@@ -54,7 +54,7 @@ final class SecretSubject implements Subject {
   }
 
   @Override
-  public List<String> deliver(Site site, List<Site> all, Survey survey, boolean locksOut)
+  public List<String> deliver(Site site, List<Site> all, ClusterNodes survey, boolean locksOut)
       throws IOException {
     Rotating secret = site.credentials().secret();
     List<String> failures = new ArrayList<>();

@@ -34,7 +34,7 @@ record Site(OpenDirectory directory, List<OpenDirectory> linked, Logins logins) 
   }
 
   /** Asks all members at once, so that those which are down cost one timeout together. */
-  Survey survey() {
+  ClusterNodes survey() {
     Map<PlannedNode, MemberReport> reports = new ConcurrentHashMap<>();
     Map<PlannedNode, IOException> failures = new ConcurrentHashMap<>();
     directory.plan().members().stream()
@@ -50,7 +50,7 @@ record Site(OpenDirectory directory, List<OpenDirectory> linked, Logins logins) 
                 task -> new Thread(task, "survey").start()))
         .toList()
         .forEach(CompletableFuture::join);
-    return Survey.of(directory.plan(), reports, failures);
+    return ClusterNodes.of(directory.plan(), reports, failures);
   }
 
   /**

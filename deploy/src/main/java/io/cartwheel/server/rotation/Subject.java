@@ -26,17 +26,17 @@ sealed interface Subject permits SecretSubject, PasswordSubject, CaSubject {
   boolean concernsLinkedSites();
 
   /** The nodes that already the first stage would lock out. */
-  default List<Lack> harmedByOffer(Site site, Survey survey) {
+  default List<Lack> harmedByOffer(Site site, ClusterNodes survey) {
     return List.of();
   }
 
   /** The nodes whose clients would lose a value that none of the directories knows. */
-  default List<Lack> harmedByFinish(List<Site> all, Survey survey) {
+  default List<Lack> harmedByFinish(List<Site> all, ClusterNodes survey) {
     return List.of();
   }
 
   /** Whether the directory has dropped a value that only another finish takes from the cluster. */
-  default boolean isHalfFinished(Site site, Survey survey) {
+  default boolean isHalfFinished(Site site, ClusterNodes survey) {
     return false;
   }
 
@@ -53,7 +53,7 @@ sealed interface Subject permits SecretSubject, PasswordSubject, CaSubject {
    * @param locksOut whether nodes that lack it are disconnected
    * @return a sentence for each member at which that has failed
    */
-  List<String> deliver(Site site, List<Site> all, Survey survey, boolean locksOut)
+  List<String> deliver(Site site, List<Site> all, ClusterNodes survey, boolean locksOut)
       throws IOException;
 
   /** Empty if a node that has answered has all that the site's stage asks of it. */

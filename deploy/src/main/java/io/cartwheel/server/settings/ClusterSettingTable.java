@@ -14,7 +14,7 @@ import static io.cartwheel.server.settings.Setting.Kind.LIST;
 
 import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.node.NodeSettings;
-import io.cartwheel.cluster.node.SnapshotAdmin;
+import io.cartwheel.cluster.node.admin.SnapshotAdmin;
 import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.Position;
 import java.util.List;

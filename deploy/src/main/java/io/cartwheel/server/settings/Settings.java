@@ -78,8 +78,13 @@ public final class Settings extends SettingValues {
 
   /** The same settings but for one. */
   public Settings with(String name, String text) {
+    return with(Map.of(name, text));
+  }
+
+  /** The same settings but for these. */
+  public Settings with(Map<String, String> others) {
     Map<String, String> changed = new TreeMap<>(texts);
-    changed.put(name, text);
+    changed.putAll(others);
     return new Settings(changed, overridden);
   }
 
@@ -114,6 +119,11 @@ public final class Settings extends SettingValues {
   /** The settings for one start, at which a gateway gets a new name. */
   public Settings forStart() {
     return isGateway() ? with("node.name", GatewaySettings.uniqueName(text("node.name"))) : this;
+  }
+
+  /** The name of the gateway that takes the place of this member. */
+  public String nameAsGateway() {
+    return GatewaySettings.uniqueName(nodeName());
   }
 
   /**

@@ -3,7 +3,7 @@ package io.cartwheel.server.doctor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cartwheel.cluster.node.DrainAdmin;
+import io.cartwheel.cluster.node.admin.DrainAdmin;
 import io.cartwheel.cluster.state.Condition;
 import io.cartwheel.server.client.Replies;
 import java.io.IOException;

@@ -47,7 +47,7 @@ class AccessPolicyTest implements Authenticator {
   }
 
   @Override
-  public Account authenticate(Credentials credentials, InetSocketAddress client) {
+  public Account authenticate(BasicLogin credentials, InetSocketAddress client) {
     String expected =
         Map.of("default", password, "alice", "wonderland").getOrDefault(credentials.user(), "?");
     return Arrays.equals(credentials.password(), expected.getBytes(UTF_8)) ? Account.NODE : null;

@@ -1,7 +1,7 @@
 package io.cartwheel.resp.acl;
 
 import io.cartwheel.cluster.format.Feature;
-import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.node.admin.RingView;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.NullMarked;

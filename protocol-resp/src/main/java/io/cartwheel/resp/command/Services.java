@@ -2,7 +2,7 @@ package io.cartwheel.resp.command;
 
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.environment.Clock;
-import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.node.admin.RingView;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.SystemDatabase;
 import io.cartwheel.cluster.ring.Ownership;

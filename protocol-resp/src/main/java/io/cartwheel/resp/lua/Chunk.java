@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.cartwheel.resp.lua.compiler.Instruction;
 import io.cartwheel.resp.lua.compiler.LuaCompiler;
-import io.cartwheel.resp.lua.compiler.Name;
+import io.cartwheel.resp.lua.compiler.OperandName;
 import io.cartwheel.resp.lua.compiler.Prototype;
 import io.cartwheel.resp.lua.compiler.SyntaxError;
 import java.util.Collections;
@@ -119,10 +119,10 @@ public final class Chunk {
     for (LuaValue constant : constants) {
       bytes += constant instanceof LuaString string ? 2L * string.length() : 0;
     }
-    Set<List<Name>> counted = Collections.newSetFromMap(new IdentityHashMap<>());
+    Set<List<OperandName>> counted = Collections.newSetFromMap(new IdentityHashMap<>());
     for (Instruction instruction : code) {
       if (counted.add(instruction.operandNames())) {
-        for (Name operand : instruction.operandNames()) {
+        for (OperandName operand : instruction.operandNames()) {
           objects += 2;
           bytes += operand.text().length();
         }

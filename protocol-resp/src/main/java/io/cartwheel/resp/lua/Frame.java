@@ -1,8 +1,8 @@
 package io.cartwheel.resp.lua;
 
 import io.cartwheel.resp.lua.compiler.Instruction;
-import io.cartwheel.resp.lua.compiler.Name;
 import io.cartwheel.resp.lua.compiler.Opcode;
+import io.cartwheel.resp.lua.compiler.OperandName;
 import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -131,16 +131,16 @@ final class Frame {
   }
 
   /** What an error calls an operand of the current instruction. */
-  Name operandName(int index) {
-    return chunk == null ? Name.NONE : current().operandName(index);
+  OperandName operandName(int index) {
+    return chunk == null ? OperandName.NONE : current().operandName(index);
   }
 
   /** What an error calls the function that this frame is calling. */
-  Name calleeName() {
+  OperandName calleeName() {
     return switch (chunk == null ? Opcode.RETURN : current().opcode()) {
       case CALL, TAIL_CALL -> operandName(0);
-      case ITERATE -> new Name("local", "(for generator)");
-      default -> Name.NONE;
+      case ITERATE -> new OperandName("local", "(for generator)");
+      default -> OperandName.NONE;
     };
   }
 

@@ -3,8 +3,8 @@ package io.cartwheel.resp.lua;
 import static io.cartwheel.resp.lua.LuaValue.NIL;
 import static io.cartwheel.resp.lua.LuaValue.valueOf;
 
-import io.cartwheel.resp.lua.compiler.Name;
 import io.cartwheel.resp.lua.compiler.Opcode;
+import io.cartwheel.resp.lua.compiler.OperandName;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -265,9 +265,10 @@ final class Operators {
   }
 
   private ScriptError attemptTo(String verb, LuaValue value, int operand) {
-    Name name = sandbox.frame().operandName(operand);
+    OperandName name = sandbox.frame().operandName(operand);
     String type = "a " + value.typeName() + " value";
-    String what = name == Name.NONE ? type : name.kind() + " '" + name.text() + "' (" + type + ")";
+    String what =
+        name == OperandName.NONE ? type : name.kind() + " '" + name.text() + "' (" + type + ")";
     return sandbox.error(0, "attempt to " + verb + " " + what);
   }
 }

@@ -1,6 +1,6 @@
 package io.cartwheel.resp.lua;
 
-import io.cartwheel.resp.lua.compiler.Name;
+import io.cartwheel.resp.lua.compiler.OperandName;
 
 /**
  * The arguments of a {@link Builtin}, counted from 1. Who asks for one that is missing or of the
@@ -80,7 +80,7 @@ public record Passed(Sandbox sandbox, Varargs all) {
   /** Names the function as its caller does, and does not count the object of a method. */
   public ScriptError bad(int index, String why) {
     Frame caller = sandbox.frame().caller;
-    Name name = caller == null ? Name.NONE : caller.calleeName();
+    OperandName name = caller == null ? OperandName.NONE : caller.calleeName();
     int shown = name.isMethod() ? index - 1 : index;
     return sandbox.error(
         name.isMethod() && shown == 0

@@ -1,7 +1,7 @@
 package io.cartwheel.resp.metrics;
 
 import io.cartwheel.cluster.metric.Metric;
-import io.cartwheel.cluster.node.NodeMetrics;
+import io.cartwheel.cluster.node.admin.NodeMetrics;
 import java.util.List;
 import java.util.stream.Stream;
 

@@ -1,7 +1,7 @@
 package io.cartwheel.resp.sentinel;
 
 import io.cartwheel.cluster.environment.Clock;
-import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.node.admin.RingView;
 import io.cartwheel.resp.sentinel.Topology.Node;
 import java.util.ArrayList;
 import java.util.List;

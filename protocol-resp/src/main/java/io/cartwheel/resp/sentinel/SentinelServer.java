@@ -2,7 +2,7 @@ package io.cartwheel.resp.sentinel;
 
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.environment.EventLoop;
-import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.node.admin.RingView;
 import io.cartwheel.cluster.transport.loop.NettyLoops;
 import io.cartwheel.cluster.transport.tls.TlsAcceptor;
 import io.cartwheel.resp.command.CommandTable;

@@ -1,6 +1,6 @@
 package io.cartwheel.resp.server;
 
-import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.node.admin.RingView;
 import io.cartwheel.resp.server.control.NodeServices;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -32,10 +32,7 @@ final class ClientHandover {
    * @param closePlainPorts keeps the clients of a load balancer from being led back here
    */
   void run(Runnable closePlainPorts) throws InterruptedException {
-    if (services.ring().isGateway()) {
-      handOverToNextProcess(closePlainPorts);
-      return;
-    }
+
     if (applications().isEmpty() || !hasSuccessor()) {
       return;
     }
@@ -54,14 +51,19 @@ final class ClientHandover {
   }
 
   /**
-   * A gateway's clients come back to the same port, where they wait if a service manager holds it.
+   * For clients that come back to the same port, as those of a gateway do: closes each connection
+   * in a gap between its commands. Does not block.
    */
-  private void handOverToNextProcess(Runnable closePorts) throws InterruptedException {
-    closePorts.run();
+  List<Session> dismissAll() {
     registry.unpause();
     List<Session> open = registry.all();
     open.forEach(session -> session.loop().execute(session.shedding()::dismissWhenQuiet));
-    awaitClosed(open, NOTICE_MILLIS);
+    return open;
+  }
+
+  /** As {@link #dismissAll}, and waits a moment for that. */
+  void dismissAllAndWait() throws InterruptedException {
+    awaitClosed(dismissAll(), NOTICE_MILLIS);
   }
 
   private List<Session> applications() {

@@ -271,6 +271,20 @@ public final class FrontEnd {
         });
   }
 
+  /** Closes each connection in a gap between its commands; does not wait for that. */
+  public void dismissClients() {
+    new ClientHandover(services, registry).dismissAll();
+  }
+
+  /** The same, and waits a moment for them to close. */
+  void dismissClientsAndWait() {
+    try {
+      new ClientHandover(services, registry).dismissAllAndWait();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
   /** As {@link ClientHandover#run}. */
   void handOver(Runnable closePlainPorts) {
     try {

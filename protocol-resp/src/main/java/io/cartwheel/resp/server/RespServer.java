@@ -173,17 +173,21 @@ public final class RespServer implements AutoCloseable {
   }
 
   /**
-   * Accepts ordinary clients on a socket that listens already, such as one from a service manager.
+   * Accepts clients on a socket that listens already, such as one from a service manager.
    *
+   * @param tlsPort as for {@link #listenWithTls}
    * @param tls null for a plain port, and for a Unix socket
    */
-  public void adopt(ServerChannel listener, SocketAddress address, @Nullable TlsAcceptor tls)
+  public void adopt(
+      ServerChannel listener,
+      SocketAddress address,
+      boolean clusterFace,
+      int tlsPort,
+      @Nullable TlsAcceptor tls)
       throws IOException {
-    ServerFacts facts = backend.facts();
-    if (tls != null && address instanceof InetSocketAddress port) {
-      facts = facts.at(port.getPort(), facts.mode(), true);
-    }
-    NodeServices face = frontEnd.face(facts, false);
+    ServerFacts facts =
+        tls == null ? backend.facts() : backend.facts().at(tlsPort, backend.facts().mode(), true);
+    NodeServices face = frontEnd.face(facts, clusterFace);
     ServerBootstrap bootstrap =
         address instanceof UnixDomainSocketAddress unix
             ? forUnixSocket(face, unix.getPath())
@@ -301,11 +305,31 @@ public final class RespServer implements AutoCloseable {
 
   /** As {@link #close()} and within the same time, but first moves the clients to other nodes. */
   public void handOverAndClose() {
+    closeAfter(() -> frontEnd.handOver(() -> stopListening(port -> !clusterPorts.contains(port))));
+  }
+
+  /**
+   * The same for clients that come back to these ports, where they wait if somebody keeps those
+   * open.
+   */
+  public void dismissAndClose() {
+    stopListening(_ -> true);
+    closeAfter(frontEnd::dismissClientsAndWait);
+  }
+
+  private void closeAfter(Runnable handOver) {
     long begunNanos = backend.clock().monotonicNanos();
-    frontEnd.handOver(() -> stopListening(port -> !clusterPorts.contains(port)));
+    handOver.run();
     long tookMillis = TimeUnit.NANOSECONDS.toMillis(backend.clock().monotonicNanos() - begunNanos);
     // A pause during the handover must not take the time for the last replies.
     close(Math.max(CLOSE_MILLIS / 2, CLOSE_MILLIS - tookMillis));
+  }
+
+  /** The sockets on which it accepts clients. */
+  public List<Channel> listeners() {
+    synchronized (listening) {
+      return List.copyOf(listening);
+    }
   }
 
   private void stopListening(Predicate<Channel> ports) {

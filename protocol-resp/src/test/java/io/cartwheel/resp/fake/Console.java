@@ -7,7 +7,7 @@ import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.Unbounded;
 import io.cartwheel.cluster.memory.MemoryUse;
-import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.node.admin.RingView;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Key;

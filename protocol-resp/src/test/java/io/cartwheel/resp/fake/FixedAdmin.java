@@ -1,11 +1,11 @@
 package io.cartwheel.resp.fake;
 
-import io.cartwheel.cluster.node.DrainAdmin;
-import io.cartwheel.cluster.node.KeyspaceAdmin;
-import io.cartwheel.cluster.node.PointAdmin;
-import io.cartwheel.cluster.node.RingAdmin;
-import io.cartwheel.cluster.node.SnapshotAdmin;
-import io.cartwheel.cluster.node.UpgradeAdmin;
+import io.cartwheel.cluster.node.admin.DrainAdmin;
+import io.cartwheel.cluster.node.admin.KeyspaceAdmin;
+import io.cartwheel.cluster.node.admin.PointAdmin;
+import io.cartwheel.cluster.node.admin.RingAdmin;
+import io.cartwheel.cluster.node.admin.SnapshotAdmin;
+import io.cartwheel.cluster.node.admin.UpgradeAdmin;
 import io.cartwheel.cluster.restore.RestoreService;
 import io.cartwheel.cluster.ring.Intake;
 import io.cartwheel.cluster.ring.Member;

@@ -1,6 +1,6 @@
 package io.cartwheel.resp.fake;
 
-import io.cartwheel.cluster.node.DrainAdmin;
+import io.cartwheel.cluster.node.admin.DrainAdmin;
 import io.cartwheel.cluster.ring.NodeName;
 import java.util.List;
 import java.util.function.Consumer;

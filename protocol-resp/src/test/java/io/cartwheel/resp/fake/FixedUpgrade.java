@@ -3,7 +3,7 @@ package io.cartwheel.resp.fake;
 import io.cartwheel.cluster.format.NodeVersions;
 import io.cartwheel.cluster.format.StoredVersion;
 import io.cartwheel.cluster.format.VersionRange;
-import io.cartwheel.cluster.node.UpgradeAdmin;
+import io.cartwheel.cluster.node.admin.UpgradeAdmin;
 import io.cartwheel.cluster.ring.NodeName;
 import java.util.List;
 import java.util.function.Consumer;

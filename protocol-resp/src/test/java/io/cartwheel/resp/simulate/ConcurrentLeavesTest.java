@@ -3,7 +3,7 @@ package io.cartwheel.resp.simulate;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cartwheel.cluster.node.RingAdmin;
+import io.cartwheel.cluster.node.admin.RingAdmin;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.MemberState.Status;
 import io.cartwheel.cluster.ring.Ownership;

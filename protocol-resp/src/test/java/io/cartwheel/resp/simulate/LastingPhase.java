@@ -3,7 +3,7 @@ package io.cartwheel.resp.simulate;
 import io.cartwheel.cluster.eviction.EvictionMetrics;
 import io.cartwheel.cluster.kit.LastingFault;
 import io.cartwheel.cluster.node.ProgressOracle;
-import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.node.admin.RingView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;

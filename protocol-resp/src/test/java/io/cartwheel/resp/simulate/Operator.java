@@ -1,8 +1,8 @@
 package io.cartwheel.resp.simulate;
 
 import io.cartwheel.cluster.node.NodeProbe;
-import io.cartwheel.cluster.node.RingAdmin;
-import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.node.admin.RingAdmin;
+import io.cartwheel.cluster.node.admin.RingView;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Database;
@@ -104,6 +104,10 @@ final class Operator {
     simulation.log(() -> victim + " is to be " + way);
     if (isRemoving) {
       retire(victim);
+    } else if (simulation.setup.hasAny(Fault.LEAVE)) {
+      // Its clients lose their connections, as in a clean stop.
+      victim.onLeaving =
+          () -> simulation.timeline.open(Fault.KILL).hit(List.of(victim)).closeOnRecovery();
     }
     inTurn(
         List.of(

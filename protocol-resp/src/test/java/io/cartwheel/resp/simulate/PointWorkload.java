@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.cartwheel.cluster.node.Node;
-import io.cartwheel.cluster.node.RecoveryPoint;
-import io.cartwheel.cluster.node.SnapshotAdmin;
-import io.cartwheel.cluster.node.SnapshotAdmin.Callback;
+import io.cartwheel.cluster.node.admin.RecoveryPoint;
+import io.cartwheel.cluster.node.admin.SnapshotAdmin;
+import io.cartwheel.cluster.node.admin.SnapshotAdmin.Callback;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.ByteReader;

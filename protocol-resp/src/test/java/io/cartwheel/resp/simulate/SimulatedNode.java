@@ -6,12 +6,11 @@ import io.cartwheel.cluster.kit.SimulatedMachine;
 import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.membership.stored.Build;
-import io.cartwheel.cluster.membership.stored.LeftRingException;
 import io.cartwheel.cluster.membership.stored.OldCopyException;
 import io.cartwheel.cluster.node.Node;
 import io.cartwheel.cluster.node.NodeSettings;
-import io.cartwheel.cluster.node.RingAdmin;
-import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.node.admin.RingAdmin;
+import io.cartwheel.cluster.node.admin.RingView;
 import io.cartwheel.cluster.ring.FileKeyspaces;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
@@ -44,6 +43,7 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedNode extends SimulatedMachine<SimulatedDisk> {
   static final int PARTITIONS = 16;
   private static final long RESTART_NANOS = 100_000_000;
+  private static final long DRAIN_NANOS = 3_000_000_000L;
   private static final long PURGE_MILLIS = 6_000;
 
   /** Such nodes restart often, and a dead process stays on the heap while it has timers. */
@@ -86,6 +86,9 @@ final class SimulatedNode extends SimulatedMachine<SimulatedDisk> {
   /** Counts its work, from its next start on. */
   CostMeter meter = new CostMeter();
 
+  /** Run when it begins to send its clients away, in order to leave the ring. */
+  Runnable onLeaving = () -> {};
+
   /** While set, nothing starts it. */
   boolean isRetired;
 
@@ -108,6 +111,7 @@ final class SimulatedNode extends SimulatedMachine<SimulatedDisk> {
   private NodeSettings.Repair repair = REPAIR;
   private @Nullable ServerProcess process;
   private SimulatedThreads scriptThreads;
+  private boolean isDraining;
 
   /** One run of the server, from its start until it is killed. */
   record ServerProcess(
@@ -226,7 +230,9 @@ final class SimulatedNode extends SimulatedMachine<SimulatedDisk> {
 
   /** As a load balancer decides it for a node that joins. */
   boolean takesClients() {
-    return isServing() && !(isJoining && process().node.ring().state().unreadyReason() != null);
+    return isServing()
+        && !isDraining
+        && !((isJoining || isSuccessor()) && process().node.ring().state().unreadyReason() != null);
   }
 
   boolean reachesAll() {
@@ -249,6 +255,7 @@ final class SimulatedNode extends SimulatedMachine<SimulatedDisk> {
       disk.close();
       disk = new SimulatedDisk(MemoryProvider.withoutDirectory(Node.TABLES));
     }
+    isDraining = false;
     beginProcess(setup.loops());
     Executor io = newIoThreads();
     scriptThreads = new SimulatedThreads(time, meter, hasSlowScripts);
@@ -299,8 +306,26 @@ final class SimulatedNode extends SimulatedMachine<SimulatedDisk> {
     process.frontEnd.start();
   }
 
+  @Override
+  protected void drainClients(Runnable then) {
+    isDraining = true;
+    onLeaving.run();
+    process.frontEnd.dismissClients();
+    long deadlineNanos = time.monotonicNanos() + DRAIN_NANOS;
+    awaitNoClients(deadlineNanos, then);
+  }
+
+  private void awaitNoClients(long deadlineNanos, Runnable then) {
+    if (process.frontEnd.services().clients().count() == 0
+        || time.monotonicNanos() > deadlineNanos) {
+      then.run();
+    } else {
+      control.schedule(10, () -> awaitNoClients(deadlineNanos, then));
+    }
+  }
+
   private void onBroken(Throwable cause) {
-    if (!(cause instanceof OldCopyException || cause instanceof LeftRingException)) {
+    if (!(cause instanceof OldCopyException)) {
       throw new AssertionError(name + " has stopped itself", cause);
     }
     kill();

@@ -3,7 +3,7 @@ package io.cartwheel.resp.simulate;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cartwheel.cluster.node.UpgradeAdmin.State;
+import io.cartwheel.cluster.node.admin.UpgradeAdmin.State;
 import io.cartwheel.cluster.ring.Consistency;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

@@ -2,7 +2,6 @@ package io.cartwheel.storage.rocksdb;
 
 import io.cartwheel.storage.Compaction;
 import io.cartwheel.storage.DataDirectory;
-import io.cartwheel.storage.DiskFullException;
 import io.cartwheel.storage.DiskUsage;
 import io.cartwheel.storage.Durability;
 import io.cartwheel.storage.Gate;
@@ -13,13 +12,8 @@ import io.cartwheel.storage.StorageException;
 import io.cartwheel.storage.StorageIterator;
 import io.cartwheel.storage.Table;
 import io.cartwheel.storage.WriteBatch;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -30,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.Holder;
-import org.rocksdb.IngestExternalFileOptions;
 import org.rocksdb.Range;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
@@ -40,7 +33,6 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.SizeApproximationFlag;
 import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
-import org.rocksdb.SstFileWriter;
 import org.rocksdb.Status;
 import org.rocksdb.WriteOptions;
 
@@ -63,8 +55,6 @@ final class RocksDbEngine implements StorageEngine {
    * it must not be opened.
    */
   static final int FORMAT_VERSION = 2;
-
-  private static final String LOADING = "loading.sst";
 
   private final DataDirectory directory;
   private final OpenDatabase database;
@@ -266,100 +256,10 @@ final class RocksDbEngine implements StorageEngine {
     }
   }
 
-  /**
-   * Writes the entries into a table file, which is half the work of putting them into a memtable
-   * and the memtable into a table file, and hands that to RocksDB.
-   */
   @Override
   public void load(Table table, Iterable<WriteBatch.Operation> entries) {
-    Iterator<WriteBatch.Operation> rows = entries.iterator();
-    if (!rows.hasNext()) {
-      return;
-    }
-    gate.enter();
-    try (SstFileWriter writer = database.newTableFile();
-        org.rocksdb.WriteBatch nothing = new org.rocksdb.WriteBatch()) {
-      ColumnFamilyHandle handle = handle(table);
-      // A file is taken in however many there are; a write waits once there are too many.
-      db.write(unlogged, nothing);
-      String file = newFile(LOADING);
-      writer.open(file);
-      LoadPace pace = new LoadPace(db);
-      while (rows.hasNext()) {
-        WriteBatch.Operation entry = rows.next();
-        if (entry.value() == null) {
-          writer.delete(entry.key());
-          pace.await(entry.key().length);
-        } else {
-          writer.put(entry.key(), entry.value());
-          pace.await(entry.key().length + entry.value().length);
-        }
-      }
-      writer.finish();
-      if (!settings.directReads()) {
-        readAgain(file);
-      }
-      takeIn(handle, file);
-      written.onLoaded(writer.fileSize());
-      database.mirror().update();
-      if (writer.fileSize() < SmallFiles.SMALL_BYTES) {
-        SmallFiles.merge(database, handle);
-      }
-    } catch (RocksDBException e) {
-      if (RocksDbSpace.isDiskFull(e)) {
-        // The unfinished file would keep the disk full.
-        newFile(LOADING);
-        throw new DiskFullException(directory.path(), e);
-      }
-      throw gate.breakDown(e);
-    } finally {
-      gate.leave();
-    }
-  }
-
-  /**
-   * A process that was killed while RocksDB took a file in may have left a second name of it:
-   * whoever wrote there would write into the database.
-   */
-  private String newFile(String name) {
-    Path file = directory.path().resolve(name);
-    try {
-      Files.deleteIfExists(file);
-    } catch (IOException e) {
-      throw gate.breakDown(e);
-    }
-    return file.toString();
-  }
-
-  /**
-   * RocksDB has told the system to forget what is in the file. The next compaction reads it, and
-   * perhaps somebody before.
-   */
-  private void readAgain(String file) {
-    try (InputStream in = Files.newInputStream(Path.of(file))) {
-      in.transferTo(OutputStream.nullOutputStream());
-    } catch (IOException e) {
-      throw gate.breakDown(e);
-    }
-  }
-
-  private void takeIn(ColumnFamilyHandle handle, String file) throws RocksDBException {
-    // The first files would get the sequence number 0, and compactions overlook a snapshot of that
-    // number when they drop deleted rows. Beside a snapshot, a file always gets a new number.
-    Snapshot numbering = db.getLatestSequenceNumber() == 0 ? pins.take() : null;
-    try (IngestExternalFileOptions options = new IngestExternalFileOptions()) {
-      try {
-        db.ingestExternalFile(handle, List.of(file), options.setMoveFiles(true));
-      } catch (RocksDBException e) {
-        // RocksDB moves by a link, which not every file system has; if it is not that, this fails
-        // too.
-        db.ingestExternalFile(handle, List.of(file), options.setMoveFiles(false));
-      }
-    } finally {
-      if (numbering != null) {
-        pins.release(numbering);
-      }
-    }
+    new TableLoader(directory, database, gate, settings, pins, written, unlogged)
+        .load(handle(table), entries);
   }
 
   /** Deletes all versions of the keys in a range; durable after a {@link #flush}. */

@@ -61,7 +61,7 @@ public final class Broadcaster {
   /** Whether a new message is sure to end as {@link ClusterBus#UNCONFIRMED}. */
   public boolean isCutOffFromSubscribers() {
     return routes.isRecentlyCutOff()
-        && ((shard.ring().isOutside() && shard.health().isAlone())
+        && ((routes.usesRelay() && shard.health().isAlone())
             || routes.knownPeers().stream()
                 .anyMatch(peer -> interests.mayHaveSubscribers(peer) && !routes.reaches(peer)));
   }

@@ -7,6 +7,7 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.Question;
 import io.cartwheel.cluster.shard.RepeatedCall;
 import io.cartwheel.cluster.shard.Shard;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -38,13 +39,9 @@ final class LinkReports {
   }
 
   /** Sends a report to each peer whose latest one is out of date. */
-  void update(SortedSet<NodeName> serving) {
-    if (shard.ring().isOutside()) {
-      List.copyOf(latest.keySet()).forEach(this::reset);
-      return;
-    }
+  void update(Collection<NodeName> peers, SortedSet<NodeName> serving) {
     List<NodeName> members = List.copyOf(shard.health().reachable());
-    List<NodeName> all = List.copyOf(shard.health().servingPeers());
+    List<NodeName> all = List.copyOf(peers);
     // Gateways reach each other through a relay, so they need not hear of each other.
     List<NodeName> ranked =
         Feature.NODE_RANKS.isActiveAt(shard.ring().clusterVersion())

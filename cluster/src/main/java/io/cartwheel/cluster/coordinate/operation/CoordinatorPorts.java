@@ -20,6 +20,7 @@ import java.util.SplittableRandom;
  */
 public record CoordinatorPorts(
     Shard shard,
+    CoordinatorRole role,
     LocalRows rows,
     LocalElements elements,
     InSyncState freshness,

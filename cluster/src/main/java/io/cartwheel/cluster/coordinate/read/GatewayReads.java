@@ -61,7 +61,7 @@ public final class GatewayReads {
    * token may lower its quorum, which bulk reads cannot.
    */
   public void get(GetRequest request, Consumer<Result<Reading>> done) {
-    if (suits(request.caller())
+    if (shard.role().readsInBulk(request.caller())
         && request.ranges() == null
         && !(request.wantsToken() && request.r() != 0)
         && request.entry() instanceof Key key) {
@@ -79,15 +79,10 @@ public final class GatewayReads {
     }
   }
 
-  /** A member has a shorter path, but that does not tell whether a key has just been written. */
-  private boolean suits(Caller caller) {
-    return shard.ring().isOutside() || caller.overlapsReads();
-  }
-
   /** Runs a query in either way. */
   public <R> void query(
       Queries queries, QueryRequest<R> request, RequestId id, Consumer<Result<R>> done) {
-    if (suits(request.caller())
+    if (shard.role().readsInBulk(request.caller())
         && request.place() == QueryRequest.ANY_OWNER
         && request.keys().size() == 1
         && !request.update().traits().has(Trait.PROBE)) {

@@ -21,9 +21,9 @@ import org.jspecify.annotations.NullMarked;
  * @param shards all, in order of their indices
  */
 @NullMarked
-record Unblocking(List<TransactionShard> shards) implements ShardService {
+record Unblocking(List<ParticipantShard> shards) implements ShardService {
   private RequestShard home() {
-    return shards.getFirst().executor().shard();
+    return shards.getFirst().shard();
   }
 
   @Override
@@ -43,9 +43,8 @@ record Unblocking(List<TransactionShard> shards) implements ShardService {
     if (index == shards.size()) {
       home().loop().execute(() -> done.accept(freed));
     } else {
-      TransactionShard shard = shards.get(index);
+      ParticipantShard shard = shards.get(index);
       shard
-          .executor()
           .shard()
           .loop()
           .execute(() -> unblockFrom(index + 1, freed + shard.locks().unblock(), done));

@@ -28,8 +28,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds some live key. Asks this node, then the other owners in random order, and reads the keys
- * that they name, because a single replica does not know whether a key lives.
+ * Finds some live key. Asks the owners in random order, this node first, and reads the keys that
+ * they name, because a single replica does not know whether a key lives.
  *
  * <p>A node's search is bounded, and its replicas may be stale. So before the answer is "none", the
  * partitions that may still have a live key are scanned, page by page, each with a deadline of its
@@ -78,12 +78,14 @@ public final class RandomKeyOperation extends Operation implements Calls.Answer 
   public void start() {
     TreeSet<NodeName> owners = new TreeSet<>();
     partitions.forEach(p -> owners.addAll(shard.ring().owners(p).committed()));
-    owners.remove(shard.self());
+    boolean isOwner = owners.remove(shard.self());
     List<NodeName> others = new ArrayList<>(owners);
     for (int i = others.size() - 1; i > 0; i--) {
       Collections.swap(others, i, shard.random().nextInt(i + 1));
     }
-    others.add(0, shard.self());
+    if (isOwner) {
+      others.addFirst(shard.self());
+    }
     for (NodeName node : others) {
       toAsk.addAll(Collections.nCopies(TRIES_PER_NODE, node));
     }

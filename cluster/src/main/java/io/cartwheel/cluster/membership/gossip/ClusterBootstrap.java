@@ -14,18 +14,14 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a cluster gets its id and its first partition table. Every node waits until it has met all
- * configured seeds and each of them has said that it has no table either; then the first of them by
- * name founds the ring. A node without a table takes one, and the id with it, from any peer that
- * has one; tables are merged entry by entry, so the order does not matter. A node that runs on a
- * checkpoint has a table already, and gets a new id through a {@link RestoreElection}. A {@link
- * FoundingGuard} holds the founding back where a ring may exist.
+ * How a cluster gets its id and its first partition table. {@link FirstRing} says who may found the
+ * ring. A node without a table takes one, and the id with it, from any peer that has one; tables
+ * are merged entry by entry, so the order does not matter. A node that runs on a checkpoint has a
+ * table already, and gets a new id through a {@link RestoreElection}.
  *
  * <p>Only decides: its owner sends the messages, and stores the ring before it is used. Not safe
  * for use by several threads at once.
@@ -47,11 +43,11 @@ public final class ClusterBootstrap {
   private final Seeds seeds;
   private final int partitions;
   private final FoundingGuard guard;
+  private final FirstRing firstRing;
 
   /** The member that each seed has led to, in this run or an earlier one. */
   private final SortedMap<String, NodeName> answeredBy = new TreeMap<>();
 
-  private final SortedSet<NodeName> saidNoTable = new TreeSet<>();
   private final SortedMap<NodeName, Member> connected = new TreeMap<>();
   private @Nullable SortedMap<NodeName, MemberState> ring;
   private long origin;
@@ -67,18 +63,19 @@ public final class ClusterBootstrap {
   /** The seeds as they were configured when this node got its table. */
   private List<String> ringSeeds;
 
-  /** What a node waits for that has met a ring without it. */
-  private volatile @Nullable String waiting;
-
-  private volatile boolean hasMetFounder;
-
   /**
    * @param seeds {@code host:port} of all members, with or without this node
    * @param configured the keyspaces of a ring that has stored none
    */
   public ClusterBootstrap(
-      Member self, List<String> seeds, int partitions, Keyspaces configured, FoundingGuard guard) {
+      Member self,
+      List<String> seeds,
+      int partitions,
+      Keyspaces configured,
+      FoundingGuard guard,
+      FirstRing firstRing) {
     this.self = self;
+    this.firstRing = firstRing;
     this.guard = guard;
     this.seeds = new Seeds(self, seeds);
     this.ringSeeds = this.seeds.configured();
@@ -217,10 +214,7 @@ public final class ClusterBootstrap {
     }
     if (theirTable == null) {
       if (table == null) {
-        saidNoTable.add(from);
-        if (connected.containsKey(from)) {
-          hasMetFounder = true;
-        }
+        firstRing.onNoTable(from, connected.containsKey(from));
       }
       return Told.NOTHING;
     }
@@ -229,10 +223,7 @@ public final class ClusterBootstrap {
     }
     SortedMap<NodeName, MemberState> theirs = seatsByName(told.seats());
     if (table == null || ring == null) {
-      MemberState own = theirs.get(self.name());
-      if (!self.isGateway() && (own == null || !own.isMember())) {
-        waiting =
-            "not a member yet: RING JOIN " + self.name() + ", then RING COMMIT, at any member";
+      if (!firstRing.takesRingWith(theirs.get(self.name()))) {
         return Told.WAITING;
       }
       theirs.computeIfPresent(self.name(), (name, state) -> state.meet(self));
@@ -303,17 +294,41 @@ public final class ClusterBootstrap {
     plan();
   }
 
+  /** Whether a node is leaving, and owns nothing any more. */
+  public boolean isEmptyLeaver(NodeName node) {
+    MemberState seat = ring == null ? null : ring.get(node);
+    return seat != null && hasGivenAllAway(seat);
+  }
+
+  /** Lets an {@linkplain #isEmptyLeaver empty leaver} go; returns whether it is gone now. */
+  public boolean leaveIfEmpty(NodeName node) {
+    return isEmptyLeaver(node)
+        && onWord(Objects.requireNonNull(requireRing().get(node)).become(MemberState.Status.GONE))
+            == Told.RING_CHANGED;
+  }
+
+  /** What this node knows of the ring that it has left; null unless its seat is gone. */
+  public @Nullable FormerSeat formerSeat() {
+    RingKnowledge known = knowledge();
+    return known == null || ownStatus() != MemberState.Status.GONE
+        ? null
+        : new FormerSeat(
+            self,
+            known.all(),
+            members().stream().filter(Member::hasAddresses).map(Member::peerAddress).toList());
+  }
+
   /**
-   * A node that is leaving goes once it owns nothing, and the owners have all that it had.
-   *
-   * @return whether it is gone now
+   * Merges what a member knew when it left, if that was this very ring, and repeats its leave if a
+   * later word has undone it. Returns whether anything was new.
    */
-  public boolean leaveIfEmpty(boolean isAllHandedOn) {
-    MemberState own = ring == null ? null : ring.get(self.name());
-    return own != null
-        && isAllHandedOn
-        && hasGivenAllAway(own)
-        && onWord(own.become(MemberState.Status.GONE)) == Told.RING_CHANGED;
+  public boolean onFormerSeat(FormerSeat former) {
+    MemberState seat = ring == null ? null : ring.get(former.member().name());
+    if (seat == null || seat.member().dataId() != former.member().dataId()) {
+      return false;
+    }
+    boolean isNew = onTold(former.ring()) == Told.RING_CHANGED;
+    return leaveIfEmpty(seat.name()) || isNew;
   }
 
   private boolean hasGivenAllAway(MemberState seat) {
@@ -437,82 +452,20 @@ public final class ClusterBootstrap {
         .toList();
   }
 
-  /**
-   * Why there is no table, in one line, or null. Who has left the ring has one, too, and goes on
-   * answering clients until it is stopped.
-   */
+  /** Why there is no table, in one line, or null. */
   public @Nullable String notReadyReason() {
     return table == null ? obstacle() : null;
   }
 
-  /**
-   * The peers to ask for a table: connected ones that have said nothing about theirs yet. Who waits
-   * to be let in is told. A copy asks all until it belongs to a cluster.
-   */
-  public List<NodeName> silentPeers() {
-    return table != null || waiting != null
-        ? List.of()
-        : connected.keySet().stream().filter(name -> !saidNoTable.contains(name)).toList();
-  }
-
-  public boolean isGateway() {
-    return self.isGateway();
-  }
-
-  /** False for a gateway, and for a node that has met a ring without it; from any thread. */
-  public boolean mayBeFounder() {
-    return !self.isGateway() && waiting == null;
-  }
-
-  /**
-   * Whether this process has met another node while neither had a ring, as the first members of a
-   * cluster do; from any thread.
-   */
-  public boolean hasMetFounder() {
-    return hasMetFounder;
-  }
-
   private @Nullable String obstacle() {
-    if (self.isGateway()) {
-      return "this gateway has been accepted by no member at its seeds "
-          + String.join(", ", seeds.configured());
-    }
-    if (election != null) {
-      return election.obstacle();
-    }
-    if (waiting != null) {
-      return waiting;
-    }
-    String amongSeeds = guard.knowsOfRing() ? guard.obstacle() : seeds.obstacle();
-    if (amongSeeds != null) {
-      return amongSeeds;
-    }
-    SortedMap<NodeName, Member> met = seeds.members();
-    for (Member peer : connected.values()) {
-      boolean joinsLater =
-          saidNoTable.contains(peer.name()) && guard.mayJoinLater(peer.name(), met.firstKey());
-      if (!met.containsKey(peer.name()) && !joinsLater) {
-        return "node '"
-            + peer.name()
-            + "' at "
-            + peer.peerAddress()
-            + " has connected, but is not among the seeds";
-      }
-    }
-    List<String> unheard =
-        met.keySet().stream()
-            .filter(name -> !name.equals(self.name()) && !saidNoTable.contains(name))
-            .map(NodeName::value)
-            .toList();
-    if (!unheard.isEmpty()) {
-      return "waiting for nodes "
-          + String.join(", ", unheard)
-          + " to say what they know of the ring";
-    }
-    NodeName founder = met.firstKey();
-    return founder.equals(self.name())
-        ? guard.obstacle()
-        : "waiting for node " + founder + " to form the ring";
+    return election != null ? election.obstacle() : firstRing.obstacle(seeds, connected.values());
+  }
+
+  /** The connected peers to ask for a table. A copy asks all until it belongs to a cluster. */
+  public List<NodeName> silentPeers() {
+    return table != null
+        ? List.of()
+        : connected.keySet().stream().filter(firstRing::awaitsWordOf).toList();
   }
 
   private static SortedMap<NodeName, MemberState> seatsByName(Collection<MemberState> seats) {

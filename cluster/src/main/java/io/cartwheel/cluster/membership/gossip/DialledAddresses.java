@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +27,7 @@ public final class DialledAddresses {
   private static final int TICKS_PER_QUESTION = 10;
 
   private final NodeName self;
-  private final boolean isGateway;
+  private final Predicate<MemberState> isDialled;
   private final List<String> addresses;
 
   /** Where peers see the missing members. Another machine may get such an IP address later. */
@@ -34,9 +35,12 @@ public final class DialledAddresses {
 
   private long ticks;
 
-  public DialledAddresses(NodeName self, boolean isGateway, List<String> seeds) {
+  /**
+   * @param isDialled which seats of the ring
+   */
+  public DialledAddresses(NodeName self, Predicate<MemberState> isDialled, List<String> seeds) {
     this.self = self;
-    this.isGateway = isGateway;
+    this.isDialled = isDialled;
     this.addresses = new ArrayList<>(seeds);
   }
 
@@ -60,7 +64,9 @@ public final class DialledAddresses {
         if (addresses.remove(address)) {
           links.forget(address);
         }
-      } else if (isDialled(state) && state.member().hasAddresses() && !state.name().equals(self)) {
+      } else if (isDialled.test(state)
+          && state.member().hasAddresses()
+          && !state.name().equals(self)) {
         dial(address, links);
       }
     }
@@ -135,13 +141,8 @@ public final class DialledAddresses {
     }
   }
 
-  /** A gateway refuses a node without a ring, so it cannot watch one that waits. */
-  private boolean isDialled(MemberState seat) {
-    return seat.isMember() || (seat.status() == MemberState.Status.WAITING && !isGateway);
-  }
-
   private boolean isInUse(String address, List<MemberState> seats) {
     return seats.stream()
-        .anyMatch(state -> isDialled(state) && state.member().peerAddress().equals(address));
+        .anyMatch(state -> isDialled.test(state) && state.member().peerAddress().equals(address));
   }
 }

@@ -26,8 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param isWhole whether every member can be reached
  * @param keyspaces in effect at this node, by that change
  * @param gateways those that hold a lease from this member, and can be reached
- * @param isOutside whether this node has the table, but is no member: it is a gateway, or has left
- * @param waiting as {@link io.cartwheel.cluster.node.RingAdmin#waitingSeats}
+ * @param waiting as {@link io.cartwheel.cluster.node.admin.RingAdmin#waitingSeats}
  */
 public record MembershipView(
     List<MemberState> seats,
@@ -42,7 +41,6 @@ public record MembershipView(
     KeyspaceChange keyspaceChange,
     Keyspaces keyspaces,
     NodeNames gateways,
-    boolean isOutside,
     List<MemberState> waiting) {
 
   public Set<NodeName> memberNames() {

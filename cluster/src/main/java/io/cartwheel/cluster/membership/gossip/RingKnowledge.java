@@ -23,6 +23,10 @@ import java.util.stream.Collectors;
  */
 record RingKnowledge(long origin, List<MemberState> seats, PartitionTable table) {
 
+  TellRing all() {
+    return where(_ -> true, _ -> true);
+  }
+
   /** What was not known before, or not so. */
   TellRing since(RingKnowledge before) {
     Map<NodeName, MemberState> then = byName(before.seats);

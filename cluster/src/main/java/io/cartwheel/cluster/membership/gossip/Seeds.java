@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * The configured seeds, and who has answered there. A seed's host name may stand for several nodes,
  * as that of a headless Service in Kubernetes does. Not safe for use by several threads at once.
  */
-final class Seeds {
+public final class Seeds {
   private final Member self;
   private final List<String> configured;
 

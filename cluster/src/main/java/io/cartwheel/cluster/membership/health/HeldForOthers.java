@@ -9,6 +9,30 @@ import org.jspecify.annotations.Nullable;
  * io.cartwheel.cluster.message.Control.Heartbeat}.
  */
 public interface HeldForOthers {
+  /** What a gateway holds. */
+  HeldForOthers NOTHING =
+      new HeldForOthers() {
+        @Override
+        public byte[] hintsFor(NodeName peer) {
+          return new byte[0];
+        }
+
+        @Override
+        public byte[] handingOn() {
+          return new byte[0];
+        }
+
+        @Override
+        public @Nullable NodeName soleTarget() {
+          return null;
+        }
+
+        @Override
+        public boolean isAllHandedOn() {
+          return true;
+        }
+      };
+
   /** The partitions with hints for this peer. */
   byte[] hintsFor(NodeName peer);
 

@@ -131,11 +131,6 @@ public final class GatewayRoster {
     }
   }
 
-  /** This node has left the ring, so its links say nothing about gateways any more. */
-  synchronized void clear() {
-    entries.clear();
-  }
-
   /** As {@link DepartedGateway#address}; null for a node that is not listed. */
   public synchronized @Nullable String addressOf(NodeName name) {
     Entry entry = entries.get(name);

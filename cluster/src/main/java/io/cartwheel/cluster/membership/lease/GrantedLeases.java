@@ -23,8 +23,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member's side of the gateways' leases; {@link OwnLease} is the other. A node that has left the
- * ring counts as a gateway.
+ * A member's side of the gateways' leases; {@link OwnLease} is the other. A member that has left
+ * the ring counts as a gateway until it has stopped.
  *
  * <p>A gateway's heartbeat asks for a lease, and this member's heartbeat grants it. A lease belongs
  * to one link, and ends with it. The member takes a gateway's requests only under a lease, and
@@ -50,13 +50,14 @@ public final class GrantedLeases {
    */
   private record Lease(long renewedNanos, long currentNanos, boolean knowsRing) {}
 
+  private final NodeName self;
   private final RingGossip.Host host;
   private final PeerReports reports;
   private final LocalHealth health;
   private final long leaseNanos;
   private final SortedMap<NodeName, Member> connected = new TreeMap<>();
 
-  /** Members have entries too, so that a node that leaves serves without a break. */
+  /** Members have entries too, so that one which leaves is heard until it has stopped. */
   private final SortedMap<NodeName, Lease> leases = new TreeMap<>();
 
   /** When the gateways that are not forgotten yet have lost their links. */
@@ -69,7 +70,12 @@ public final class GrantedLeases {
   private volatile NodeNames fenced = NodeNames.NONE;
 
   public GrantedLeases(
-      RingGossip.Host host, PeerReports reports, LocalHealth health, long timeoutNanos) {
+      NodeName self,
+      RingGossip.Host host,
+      PeerReports reports,
+      LocalHealth health,
+      long timeoutNanos) {
+    this.self = self;
     this.host = host;
     this.reports = reports;
     this.health = health;
@@ -151,7 +157,7 @@ public final class GrantedLeases {
    */
   public boolean onHeartbeat(NodeName peer, long nowNanos) {
     MembershipView view = host.view();
-    if (view.table() == null || view.isOutside() || !connected.containsKey(peer)) {
+    if (!connected.containsKey(peer) || !view.hasMember(self)) {
       return false;
     }
     Lease before = leases.get(peer);
@@ -213,16 +219,12 @@ public final class GrantedLeases {
   void publish() {
     MembershipView view = host.view();
     Set<NodeName> unleased = new TreeSet<>(departedNanos.keySet());
-    if (view.isOutside()) {
-      leases.clear();
-      roster.clear();
-    } else {
-      connected.keySet().stream().filter(this::isSeatless).forEach(unleased::add);
-      view.seats().stream()
-          .filter(seat -> seat.status() == MemberState.Status.GONE)
-          .forEach(seat -> unleased.add(seat.name()));
-      unleased.removeAll(leases.keySet());
-    }
+
+    connected.keySet().stream().filter(this::isSeatless).forEach(unleased::add);
+    view.seats().stream()
+        .filter(seat -> seat.status() == MemberState.Status.GONE)
+        .forEach(seat -> unleased.add(seat.name()));
+    unleased.removeAll(leases.keySet());
     holders =
         connected.values().stream()
             .filter(peer -> hasLease(peer.name()) && !view.hasMember(peer.name()))

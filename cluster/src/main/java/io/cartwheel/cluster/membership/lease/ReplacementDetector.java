@@ -51,7 +51,7 @@ public final class ReplacementDetector {
    * @return why the peer may not connect, or null
    */
   public @Nullable String onHandshake(Member peer, ClusterIdentity theirs) {
-    if (!bootstrap.isGateway() || bootstrap.table() == null || theirs.id() == 0) {
+    if (bootstrap.table() == null || theirs.id() == 0) {
       return null;
     }
     boolean isOwnCluster = theirs.id() == bootstrap.origin() && !mayBeRefounded(peer);

@@ -32,12 +32,12 @@ final class FetchedRows {
   private final Runnable onFetched;
   private Map<EntryId, StoredRow> kept = new HashMap<>();
   private final Set<EntryId> wanted = new LinkedHashSet<>();
-  private Reservation reservation;
+  private MemoryShare reservation;
 
   /** The generation before {@link #kept}, and its memory. A row that is used again moves up. */
   private Map<EntryId, StoredRow> older = Map.of();
 
-  private @Nullable Reservation olderReservation;
+  private @Nullable MemoryShare olderReservation;
 
   private int fetching;
 
@@ -48,7 +48,7 @@ final class FetchedRows {
     this.layout = layout;
     this.ports = ports;
     this.onFetched = onFetched;
-    this.reservation = new Reservation(ports.budget());
+    this.reservation = new MemoryShare(ports.budget());
   }
 
   /** As {@link StoredKey#find}. */
@@ -133,7 +133,7 @@ final class FetchedRows {
     return fetching > 0 || !wanted.isEmpty();
   }
 
-  Reservation reservation() {
+  MemoryShare reservation() {
     return reservation;
   }
 
@@ -143,7 +143,7 @@ final class FetchedRows {
     older = kept;
     olderReservation = reservation;
     kept = new HashMap<>();
-    reservation = new Reservation(ports.budget());
+    reservation = new MemoryShare(ports.budget());
   }
 
   private void forgetOlder() {

@@ -112,7 +112,7 @@ final class Snapshots {
     private long oldestLateArrival = Long.MAX_VALUE;
     private final Map<EntryId, StoredRow> rows = new HashMap<>();
     private final PageTable pages = new PageTable();
-    private final Reservation reservation = new Reservation(open.ports.budget());
+    private final MemoryShare reservation = new MemoryShare(open.ports.budget());
     private EventLoop.Timer timer = () -> {};
     private volatile boolean wasUsed;
     private boolean isDropped;

@@ -98,7 +98,7 @@ final class Sweep {
     if (isSmall || isUrgent.getAsBoolean()) {
       afterReaders(next);
     } else {
-      pass.restAfterDeleting(Slice.MAX_ROWS, () -> afterReaders(next));
+      pass.restAfterDeleting(ElementSlice.MAX_ROWS, () -> afterReaders(next));
     }
   }
 
@@ -157,15 +157,15 @@ final class Sweep {
     read(
         done -> {
           open.listen(staged::add);
-          Slice.read(
+          ElementSlice.read(
               open, from, Items.END, row -> !ElementSieve.sift(row, context).equals(row), done);
         },
-        Slice::rowsRead,
+        ElementSlice::rowsRead,
         slice -> sift(slice, staged));
   }
 
   /** Only those rows are read again that may have changed since the walk. */
-  private void sift(Slice slice, Set<EntryId> staged) {
+  private void sift(ElementSlice slice, Set<EntryId> staged) {
     open.listen(null);
     deadLeft -= slice.found().size();
     List<EntryId> changed = new ArrayList<>();

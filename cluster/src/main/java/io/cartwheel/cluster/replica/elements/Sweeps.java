@@ -16,7 +16,7 @@ final class Sweeps {
   private static final int MAX_WAITING = 2_048;
 
   /** The most rows in the current slices of all running sweeps. */
-  private static final int MAX_WEIGHT = 4 * Slice.MAX_ROWS;
+  private static final int MAX_WEIGHT = 4 * ElementSlice.MAX_ROWS;
 
   /** A sweep counts as at least this many rows, since they may be long. */
   private static final int MIN_WEIGHT = 128;
@@ -48,7 +48,7 @@ final class Sweeps {
     if (waiting.size() >= MAX_WAITING || running.contains(held) || waiting.containsKey(held)) {
       return false;
     }
-    waiting.put(held, (int) Math.max(MIN_WEIGHT, Math.min(Slice.MAX_ROWS, deadRows)));
+    waiting.put(held, (int) Math.max(MIN_WEIGHT, Math.min(ElementSlice.MAX_ROWS, deadRows)));
     held.open.use();
     ports.loop().execute(this::startMore);
     return true;

@@ -3,6 +3,7 @@ package io.cartwheel.cluster.membership.gossip;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.cartwheel.cluster.kit.Wire;
+import io.cartwheel.cluster.membership.MemberRole;
 import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.Member;
@@ -24,7 +25,7 @@ class DialledAddressesTest {
   private static final List<MemberState> SEATS = List.of(seat(MOVED), seat(OTHER));
 
   private final DialledAddresses gateway =
-      new DialledAddresses(new NodeName("gateway"), true, List.of("10.0.0.9:1"));
+      new DialledAddresses(new NodeName("gateway"), MemberState::isMember, List.of("10.0.0.9:1"));
   private final FakeLinks links = new FakeLinks();
 
   private static MemberState seat(NodeName name) {
@@ -72,7 +73,7 @@ class DialledAddressesTest {
     gateway.onRing(List.of(waiting), links);
     assertDialsAlso();
 
-    DialledAddresses member = new DialledAddresses(OTHER, false, List.of());
+    DialledAddresses member = new DialledAddresses(OTHER, new MemberRole()::dials, List.of());
     member.onRing(List.of(waiting), links);
     assertDialsAlso("new.test:1");
 

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.membership.SimulatedMember;
 import io.cartwheel.cluster.membership.gossip.ClusterBootstrap;
+import io.cartwheel.cluster.membership.gossip.FirstRing;
 import io.cartwheel.cluster.membership.gossip.FoundingGuard;
 import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.ring.ClusterIdentity;
@@ -94,7 +95,8 @@ class ReplacementDetectorTest {
             List.of(A.peerAddress()),
             8,
             SimulatedMember.KEYSPACES,
-            new FoundingGuard(false));
+            new FoundingGuard(false),
+            FirstRing.FROM_ANY_MEMBER);
     bootstrap.onTold(
         A.name(),
         new Control.TellTable(

@@ -93,7 +93,7 @@ public final class FileImport {
 
   /** Runs on the caller's thread; an interrupt cancels it. */
   public void run(KeySink.Opener target) throws IOException {
-    List<SavedFile> files = check(Manifest.filesOf(options.path));
+    List<SavedFile> files = check(SourceFiles.filesOf(options.path));
     if (extraKeys != null) {
       extraKeys.beforeFirstWrite();
     }

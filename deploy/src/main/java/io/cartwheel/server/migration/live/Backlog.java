@@ -12,7 +12,7 @@ import java.util.TreeMap;
  * The names of changed keys that wait to be copied, oldest first. A key that changes again keeps
  * its place. Not safe for several threads.
  */
-final class Backlog {
+public final class Backlog {
   private static final int NAME_OVERHEAD_BYTES = 144;
 
   /**

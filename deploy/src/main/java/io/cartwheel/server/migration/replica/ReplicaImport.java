@@ -155,7 +155,7 @@ public final class ReplicaImport {
     }
     imports = all;
     showCopying(masters);
-    try (Workers workers = new Workers()) {
+    try (OwnedThreads workers = new OwnedThreads()) {
       Snapshots snapshots = new Snapshots(all.size(), options.extraKeys());
       all.forEach(one -> workers.start(() -> one.run(snapshots)));
       SampleCheck.CatchUp catchUp = () -> supervise(source, workers);
@@ -169,7 +169,7 @@ public final class ReplicaImport {
     }
   }
 
-  private boolean supervise(Source source, Workers workers) throws IOException {
+  private boolean supervise(Source source, OwnedThreads workers) throws IOException {
     goals.clear();
     OffsetHistory history = new OffsetHistory();
     boolean wasFinishing = false;

@@ -59,7 +59,7 @@ public final class Report {
 
   private final Map<Object, Obstacle> obstacles = new LinkedHashMap<>();
 
-  private Stage stage = new Stage("starting", 0, false);
+  private StageMeter stage = new StageMeter("starting", 0, false);
   private long stageNanos = System.nanoTime();
   private long caughtUpNanos = System.nanoTime();
   private long sparedKeys;
@@ -75,15 +75,15 @@ public final class Report {
    * @param estimatedKeys or another measure of the keys that it will go through; 0 if unknown
    */
   public void beginStage(String name, long estimatedKeys) {
-    begin(new Stage(name, estimatedKeys, false));
+    begin(new StageMeter(name, estimatedKeys, false));
   }
 
   /** Begins a stage that reads files of so many bytes. */
   public void beginFileStage(String name, long bytes) {
-    begin(new Stage(name, bytes, true));
+    begin(new StageMeter(name, bytes, true));
   }
 
-  private synchronized void begin(Stage next) {
+  private synchronized void begin(StageMeter next) {
     stage = next;
     stageNanos = System.nanoTime();
   }

@@ -70,7 +70,7 @@ class AppendOnlyFileTest {
 
     assertEquals(
         Stream.of("base", "incr 1", "incr2").map(directory::resolve).toList(),
-        Manifest.filesOf(directory));
+        SourceFiles.filesOf(directory));
   }
 
   @Test

@@ -38,7 +38,7 @@ class ReportTest {
 
   @Test
   void timeLeft_followsFromTheShareThatIsDone() {
-    Stage stage = new Stage("copying", 400, true);
+    StageMeter stage = new StageMeter("copying", 400, true);
     stage.advance(500, 100);
 
     assertEquals(
@@ -49,7 +49,7 @@ class ReportTest {
 
   @Test
   void largeKeyOfAFile_countsAsFarAsItIsWritten_thoughAllIsRead() {
-    Stage stage = new Stage("copying", 1_000, true);
+    StageMeter stage = new StageMeter("copying", 1_000, true);
     stage.advance(10, 200);
     stage.advanceElements(1, 0);
     stage.advance(0, 600);
@@ -65,7 +65,7 @@ class ReportTest {
 
   @Test
   void largeKeyOfAServer_isFurtherWork_thatShrinksAsItIsWritten() {
-    Stage stage = new Stage("copying", 100, false);
+    StageMeter stage = new StageMeter("copying", 100, false);
     stage.advance(50, 50);
     stage.advanceElements(400, 0);
     assertEquals(0.25, stage.progress(0).share());

@@ -1,8 +1,8 @@
 package io.cartwheel.resp.command.backup;
 
-import io.cartwheel.cluster.node.PointAdmin;
-import io.cartwheel.cluster.node.RecoveryPoint;
-import io.cartwheel.cluster.node.SnapshotAdmin.Callback;
+import io.cartwheel.cluster.node.admin.PointAdmin;
+import io.cartwheel.cluster.node.admin.RecoveryPoint;
+import io.cartwheel.cluster.node.admin.SnapshotAdmin.Callback;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.argument.Arguments;

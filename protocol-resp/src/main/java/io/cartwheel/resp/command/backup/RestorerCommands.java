@@ -18,7 +18,7 @@ import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.OwnerSync;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
-import io.cartwheel.resp.command.update.Opcode;
+import io.cartwheel.resp.command.update.UpdateCode;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.Comparator;
 import java.util.List;
@@ -98,7 +98,7 @@ public final class RestorerCommands {
         .build(summary, call -> RestorePage.store(call, step));
   }
 
-  public static List<Opcode> opcodes() {
+  public static List<UpdateCode> opcodes() {
     return List.of(LoadUpdate.OPCODE);
   }
 

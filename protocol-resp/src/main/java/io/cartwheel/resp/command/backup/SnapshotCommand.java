@@ -2,9 +2,9 @@ package io.cartwheel.resp.command.backup;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.cartwheel.cluster.node.SnapshotAdmin;
-import io.cartwheel.cluster.node.SnapshotAdmin.Callback;
-import io.cartwheel.cluster.node.SnapshotAdmin.Status;
+import io.cartwheel.cluster.node.admin.SnapshotAdmin;
+import io.cartwheel.cluster.node.admin.SnapshotAdmin.Callback;
+import io.cartwheel.cluster.node.admin.SnapshotAdmin.Status;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.resp.acl.AccessControl;

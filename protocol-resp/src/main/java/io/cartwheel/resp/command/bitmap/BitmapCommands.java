@@ -13,7 +13,7 @@ import io.cartwheel.resp.command.argument.Expiry;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.strings.StringViews;
-import io.cartwheel.resp.command.update.Opcode;
+import io.cartwheel.resp.command.update.UpdateCode;
 import io.cartwheel.resp.protocol.RedisNumbers;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ public final class BitmapCommands {
   }
 
   /** The opcodes of the updates that they make. */
-  public static List<Opcode> opcodes() {
+  public static List<UpdateCode> opcodes() {
     return List.of(FieldsUpdate.OPCODE, CombineBitsUpdate.OPCODE);
   }
 

@@ -6,7 +6,7 @@ import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.resp.command.strings.StringValue;
 import io.cartwheel.resp.command.update.Coded;
 import io.cartwheel.resp.command.update.KeyUpdate;
-import io.cartwheel.resp.command.update.Opcode;
+import io.cartwheel.resp.command.update.UpdateCode;
 import io.cartwheel.resp.command.update.ValueUpdate;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.KeyEvent;
@@ -24,7 +24,7 @@ import java.util.List;
  */
 public record CombineBitsUpdate(Operator operator, List<Integer> sources, long expiryMillis)
     implements ValueUpdate {
-  public static final Opcode OPCODE = new Opcode(31, CombineBitsUpdate::read);
+  public static final UpdateCode OPCODE = new UpdateCode(31, CombineBitsUpdate::read);
 
   /** How bits are combined. */
   public enum Operator implements Coded {

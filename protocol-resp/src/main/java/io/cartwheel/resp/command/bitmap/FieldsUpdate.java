@@ -4,7 +4,7 @@ import io.cartwheel.cluster.version.BlockString;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.resp.command.strings.StringEdit;
-import io.cartwheel.resp.command.update.Opcode;
+import io.cartwheel.resp.command.update.UpdateCode;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.KeyEvent;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ import java.util.List;
  */
 public record FieldsUpdate(List<FieldOperation> operations, boolean bare, long newExpiryMillis)
     implements StringEdit {
-  public static final Opcode OPCODE = new Opcode(30, FieldsUpdate::read);
+  public static final UpdateCode OPCODE = new UpdateCode(30, FieldsUpdate::read);
 
   @Override
   public Edited edit(BlockString before) {

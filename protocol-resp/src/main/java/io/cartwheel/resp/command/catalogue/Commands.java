@@ -24,7 +24,7 @@ import io.cartwheel.resp.command.script.ScriptThreads;
 import io.cartwheel.resp.command.server.ServerCommands;
 import io.cartwheel.resp.command.transaction.TransactionCommands;
 import io.cartwheel.resp.command.type.DataTypes;
-import io.cartwheel.resp.command.update.Opcode;
+import io.cartwheel.resp.command.update.UpdateCode;
 import io.cartwheel.resp.command.update.Updates;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,7 +61,7 @@ public final class Commands {
   /** The same with further commands, which scripts can call too. */
   public static Catalogue forNode(
       ScriptThreads threads, Supplier<String> redisVersion, List<CommandSpec> further) {
-    List<Opcode> opcodes = opcodes();
+    List<UpdateCode> opcodes = opcodes();
     List<ScriptCommands> made = new ArrayList<>(1);
     CommandTable table =
         new CommandTable(unfinished -> {
@@ -101,8 +101,8 @@ public final class Commands {
     return all;
   }
 
-  private static List<Opcode> opcodes() {
-    List<Opcode> all = new ArrayList<>();
+  private static List<UpdateCode> opcodes() {
+    List<UpdateCode> all = new ArrayList<>();
     DataTypes.ALL.forEach(type -> all.addAll(type.opcodes()));
     all.addAll(KeyCommands.opcodes());
     all.addAll(DumpCommands.opcodes());

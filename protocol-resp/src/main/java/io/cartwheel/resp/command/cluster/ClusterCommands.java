@@ -2,7 +2,7 @@ package io.cartwheel.resp.command.cluster;
 
 import static io.cartwheel.resp.command.Handler.local;
 
-import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.node.admin.RingView;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.cluster.ring.Position;

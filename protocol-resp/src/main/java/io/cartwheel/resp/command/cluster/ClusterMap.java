@@ -2,7 +2,7 @@ package io.cartwheel.resp.command.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.node.admin.RingView;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;

@@ -1,6 +1,6 @@
 package io.cartwheel.resp.command.cluster;
 
-import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.node.admin.RingView;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;

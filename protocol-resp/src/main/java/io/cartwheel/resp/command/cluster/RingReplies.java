@@ -1,7 +1,7 @@
 package io.cartwheel.resp.command.cluster;
 
 import com.codahale.metrics.MetricRegistry;
-import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.node.admin.RingView;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;

@@ -4,7 +4,7 @@ import io.cartwheel.cluster.collection.BlockingQueues;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.resp.command.update.CommandUpdate;
-import io.cartwheel.resp.command.update.Opcode;
+import io.cartwheel.resp.command.update.UpdateCode;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.command.update.UpdateWrapper;
 
@@ -12,8 +12,8 @@ import io.cartwheel.resp.command.update.UpdateWrapper;
  * The pop of a client that a wave has admitted. The coordinator runs it after those of older ones.
  */
 record AdmittedPop(CommandUpdate update, BlockingQueues.Turn turn) implements UpdateWrapper {
-  static final Opcode OPCODE =
-      new Opcode(
+  static final UpdateCode OPCODE =
+      new UpdateCode(
           236,
           (in, updates) ->
               new AdmittedPop(

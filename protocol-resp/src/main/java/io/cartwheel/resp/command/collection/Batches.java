@@ -50,7 +50,7 @@ public final class Batches {
     void onAnswered(List<Result<UpdateResult>> results);
   }
 
-  private record Part(Source source, List<CommandUpdate> updates) {
+  private record RemovalPart(Source source, List<CommandUpdate> updates) {
     Caller caller() {
       return source.executor().caller();
     }
@@ -103,7 +103,7 @@ public final class Batches {
       Batch batch =
           open.computeIfAbsent(
               new Kind(source.key(), new BatchUpdate(updates).traits().access()), Batch::new);
-      batch.add(new Part(source, updates));
+      batch.add(new RemovalPart(source, updates));
       if (batch.updates.size() >= FULL || batch.bytes >= MAX_BYTES) {
         open.remove(batch.kind);
         batch.send();
@@ -115,7 +115,7 @@ public final class Batches {
   /** As the caller of its write, it is abandoned as soon as one of its connections is. */
   private final class Batch implements Caller {
     private final Kind kind;
-    private final List<Part> parts = new ArrayList<>(1);
+    private final List<RemovalPart> parts = new ArrayList<>(1);
     private final List<CommandUpdate> updates = new ArrayList<>(1);
     private long bytes;
 
@@ -123,7 +123,7 @@ public final class Batches {
       this.kind = kind;
     }
 
-    void add(Part part) {
+    void add(RemovalPart part) {
       parts.add(part);
       for (CommandUpdate update : part.updates) {
         updates.add(update);
@@ -147,7 +147,7 @@ public final class Batches {
 
     @Override
     public boolean isAbandoned() {
-      for (Part part : parts) {
+      for (RemovalPart part : parts) {
         if (part.caller().isAbandoned()) {
           return true;
         }
@@ -179,7 +179,7 @@ public final class Batches {
     private void onAnswered(Result<UpdateResult> all) {
       List<Result<UpdateResult>> results = resultsOf(all);
       int from = 0;
-      for (Part part : parts) {
+      for (RemovalPart part : parts) {
         int to = Math.min(results.size(), from + part.updates.size());
         if (from < to) {
           part.source.onAnswered(results.subList(from, to));

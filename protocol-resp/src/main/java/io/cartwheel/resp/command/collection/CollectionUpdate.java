@@ -10,7 +10,7 @@ import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.update.CommandUpdate;
-import io.cartwheel.resp.command.update.Opcode;
+import io.cartwheel.resp.command.update.UpdateCode;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.BitSet;
@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
 record CollectionUpdate(Invocation invocation, Action action, boolean isQuery)
     implements CommandUpdate {
   private static final int CODE = 60;
-  private static final Opcode WRITTEN = opcode(name -> null);
+  private static final UpdateCode WRITTEN = opcode(name -> null);
 
   /**
    * @param parsers by the full names of commands; null for an unknown one
    */
-  static Opcode opcode(Function<String, Action.@Nullable Parser> parsers) {
-    return new Opcode(CODE, in -> read(in, parsers));
+  static UpdateCode opcode(Function<String, Action.@Nullable Parser> parsers) {
+    return new UpdateCode(CODE, in -> read(in, parsers));
   }
 
   static CollectionUpdate read(ByteReader in, Function<String, Action.@Nullable Parser> parsers) {

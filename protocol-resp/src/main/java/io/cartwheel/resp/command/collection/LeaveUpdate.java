@@ -10,7 +10,7 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.resp.command.update.CommandUpdate;
-import io.cartwheel.resp.command.update.Opcode;
+import io.cartwheel.resp.command.update.UpdateCode;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.List;
@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 
 /** A node gives up places at the coordinator of their keys, which are of one slot. */
 record LeaveUpdate(List<BlockingQueues.Place> places) implements CommandUpdate {
-  static final Opcode OPCODE =
-      new Opcode(
+  static final UpdateCode OPCODE =
+      new UpdateCode(
           79,
           in ->
               new LeaveUpdate(Stream.generate(() -> readPlace(in)).limit(in.readSize()).toList()));

@@ -7,7 +7,7 @@ import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.update.CommandUpdate;
-import io.cartwheel.resp.command.update.Opcode;
+import io.cartwheel.resp.command.update.UpdateCode;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.List;
@@ -19,8 +19,8 @@ import java.util.function.LongFunction;
  * @param from how many replies come before the page; {@link #END} drops the snapshot
  */
 record PageUpdate(CollectionUpdate query, Snapshot snapshot, long from) implements CommandUpdate {
-  static final Opcode OPCODE =
-      new Opcode(
+  static final UpdateCode OPCODE =
+      new UpdateCode(
           70,
           (in, updates) ->
               new PageUpdate(

@@ -7,7 +7,7 @@ import io.cartwheel.cluster.request.Trait;
 import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.resp.command.update.CommandUpdate;
-import io.cartwheel.resp.command.update.Opcode;
+import io.cartwheel.resp.command.update.UpdateCode;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
 
@@ -19,8 +19,8 @@ import io.cartwheel.resp.protocol.Reply;
  * @param place as for a query; of no use to the node that executes it
  */
 record PeekUpdate(boolean isList, int place) implements CommandUpdate {
-  static final Opcode OPCODE =
-      new Opcode(235, in -> new PeekUpdate(in.readBoolean(), QueryRequest.ANY_OWNER));
+  static final UpdateCode OPCODE =
+      new UpdateCode(235, in -> new PeekUpdate(in.readBoolean(), QueryRequest.ANY_OWNER));
 
   @Override
   public UpdateResult execute(WorkingSet keys) {

@@ -5,7 +5,7 @@ import io.cartwheel.cluster.request.Trait;
 import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.resp.command.update.CommandUpdate;
-import io.cartwheel.resp.command.update.Opcode;
+import io.cartwheel.resp.command.update.UpdateCode;
 import io.cartwheel.resp.command.update.UpdateResult;
 
 /**
@@ -15,8 +15,8 @@ import io.cartwheel.resp.command.update.UpdateResult;
  * is.
  */
 record ProbeUpdate(BlockedAttemptUpdate attempt) implements CommandUpdate {
-  static final Opcode OPCODE =
-      new Opcode(
+  static final UpdateCode OPCODE =
+      new UpdateCode(
           230,
           (in, updates) -> new ProbeUpdate((BlockedAttemptUpdate) updates.decode(in.readBytes())));
 

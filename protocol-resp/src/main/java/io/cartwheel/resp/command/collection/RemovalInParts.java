@@ -20,7 +20,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class RemovalInParts implements Plan.Sequel {
   /** One part. It stays a transaction even if its key's level is lowered meanwhile. */
-  private record PartUpdate(Invocation invocation, Action action, Part part)
+  private record PartUpdate(Invocation invocation, Action action, RemovalPart part)
       implements CommandUpdate {
     @Override
     public UpdateResult execute(WorkingSet keys) {
@@ -41,7 +41,7 @@ final class RemovalInParts implements Plan.Sequel {
   private final List<Key> keys;
   private final Action.Parser parser;
   private CollectionUpdate rest;
-  private Part part = Part.FIRST;
+  private RemovalPart part = RemovalPart.FIRST;
   private long removed;
   private boolean hasChanged;
 

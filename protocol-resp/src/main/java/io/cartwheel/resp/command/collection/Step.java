@@ -43,7 +43,7 @@ public final class Step {
   private boolean isForOnePage;
 
   /** Null unless the step is one of a removal's several transactions. */
-  private @Nullable Part part;
+  private @Nullable RemovalPart part;
 
   /** Null unless the step is the try of a waiter. */
   private @Nullable BlockedAttempt turn;
@@ -164,7 +164,7 @@ public final class Step {
   }
 
   /** Makes it one of a removal's several transactions. */
-  Step asPart(Part ofRemoval) {
+  Step asPart(RemovalPart ofRemoval) {
     part = ofRemoval;
     return this;
   }

@@ -38,7 +38,7 @@ public final class Together {
 
   /** Works on one of a command's keys. */
   @FunctionalInterface
-  public interface Part<T, X extends Exception> {
+  public interface RemovalPart<T, X extends Exception> {
     void run(T key) throws X;
   }
 
@@ -50,7 +50,7 @@ public final class Together {
    * @throws CacheMiss if any part does
    */
   public static <T, X extends Exception> void forEach(
-      ExecutionContext execution, List<T> keys, Part<T, X> part) throws X {
+      ExecutionContext execution, List<T> keys, RemovalPart<T, X> part) throws X {
     CacheMiss missing = null;
     long maxWork = Long.MAX_VALUE;
     for (int k = 0; k < keys.size() && execution.work() <= maxWork; k++) {

@@ -9,7 +9,7 @@ import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.update.KeyUpdate;
-import io.cartwheel.resp.command.update.Opcode;
+import io.cartwheel.resp.command.update.UpdateCode;
 import io.cartwheel.resp.command.update.ValueUpdate;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.KeyEvent;
@@ -28,7 +28,7 @@ import java.util.List;
  */
 public record RestoreUpdate(boolean replaces, long expiryMillis, byte[] payload, int maxBytes)
     implements ValueUpdate {
-  public static final Opcode OPCODE = new Opcode(14, RestoreUpdate::read);
+  public static final UpdateCode OPCODE = new UpdateCode(14, RestoreUpdate::read);
 
   static final Reply BUSY_KEY = new Reply.Error("BUSYKEY Target key name already exists.");
 

@@ -1,7 +1,7 @@
 package io.cartwheel.resp.command.durability;
 
 import io.cartwheel.cluster.environment.Backoff;
-import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.node.admin.RingView;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.Copies;
 import io.cartwheel.cluster.request.Coordinator.CopiesRequest;

@@ -70,7 +70,7 @@ public final class WaitCommands {
     return new Plan.Local(() -> firstAndOthers(0));
   }
 
-  /** A gateway's own engine is always memory, and holds no rows. */
+  /** A gateway has no disk of its own. */
   public static boolean hasDisks(Services node) {
     return node.ring().isGateway()
         ? node.ring().memberProfiles().stream().allMatch(member -> member.shared().isDurable())

@@ -9,7 +9,7 @@ import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.argument.Expiry;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
-import io.cartwheel.resp.command.update.Opcode;
+import io.cartwheel.resp.command.update.UpdateCode;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.Arrays;
 import java.util.List;
@@ -47,7 +47,7 @@ public final class HyperLogLogCommands {
   }
 
   /** The opcodes of the updates that they make. */
-  public static List<Opcode> opcodes() {
+  public static List<UpdateCode> opcodes() {
     return List.of(ObserveUpdate.OPCODE, MergeUpdate.OPCODE);
   }
 

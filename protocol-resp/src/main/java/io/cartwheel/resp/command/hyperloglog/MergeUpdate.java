@@ -4,7 +4,7 @@ import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.strings.StringValue;
-import io.cartwheel.resp.command.update.Opcode;
+import io.cartwheel.resp.command.update.UpdateCode;
 import io.cartwheel.resp.command.update.ValueUpdate;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.KeyEvent;
@@ -19,7 +19,7 @@ import java.util.Objects;
  * @param newExpiryMillis of the first key if it does not exist yet
  */
 public record MergeUpdate(long newExpiryMillis) implements ValueUpdate {
-  public static final Opcode OPCODE = new Opcode(33, MergeUpdate::read);
+  public static final UpdateCode OPCODE = new UpdateCode(33, MergeUpdate::read);
 
   @Override
   public Decision decide(List<Reading> current, long nowMillis) {

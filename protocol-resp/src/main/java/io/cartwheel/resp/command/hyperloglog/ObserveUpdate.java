@@ -5,7 +5,7 @@ import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.strings.StringValue;
-import io.cartwheel.resp.command.update.Opcode;
+import io.cartwheel.resp.command.update.UpdateCode;
 import io.cartwheel.resp.command.update.ValueUpdate;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.KeyEvent;
@@ -21,7 +21,7 @@ import java.util.Objects;
  */
 public record ObserveUpdate(List<Observation> observations, long newExpiryMillis)
     implements ValueUpdate {
-  public static final Opcode OPCODE = new Opcode(32, ObserveUpdate::read);
+  public static final UpdateCode OPCODE = new UpdateCode(32, ObserveUpdate::read);
 
   @Override
   public Decision decide(List<Reading> current, long nowMillis) {

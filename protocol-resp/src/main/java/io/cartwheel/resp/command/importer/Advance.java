@@ -69,16 +69,17 @@ record Advance(
   }
 
   /** The last step of a batch. */
-  UpdateResult set(WorkingSet keys, List<Position.Note> notes) {
+  UpdateResult set(WorkingSet keys, List<StreamPosition.Note> notes) {
     ImportState state = ImportState.of(keys.reading(0));
-    Position next = new Position(version + 1, state.nextMark(stream, resyncs), offset, notes);
+    StreamPosition next =
+        new StreamPosition(version + 1, state.nextMark(stream, resyncs), offset, notes);
     state.with(stream, next).store(keys);
     return new UpdateResult.Done(next.notesAsReply());
   }
 
   /** The reply if the comparison has failed: the same as before, if this batch is a repetition. */
   Reply refusal(ImportState state) {
-    Position stored = state.positionOf(stream);
+    StreamPosition stored = state.positionOf(stream);
     return state.isAt(job, stream, version + 1) && Arrays.equals(stored.offset(), offset)
         ? stored.notesAsReply()
         : state.stale(job);

@@ -8,7 +8,7 @@ import io.cartwheel.resp.command.Handler;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.session.Transaction;
-import io.cartwheel.resp.command.transaction.Replies;
+import io.cartwheel.resp.command.transaction.ReplyCollector;
 import io.cartwheel.resp.command.transaction.TransactionBuilder;
 import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.UpdateResult;
@@ -49,7 +49,7 @@ public final class ImportBatch {
   private final List<Integer> firstSteps = new ArrayList<>();
 
   /** Of the commands that have failed without a step, such as those with wrong arguments. */
-  private final List<Position.Note> refused = new ArrayList<>();
+  private final List<StreamPosition.Note> refused = new ArrayList<>();
 
   /** What scripts publish and log after the commit. */
   private final List<Plan.Task> scriptEndings = new ArrayList<>(0);
@@ -108,7 +108,7 @@ public final class ImportBatch {
           if (transaction.failedCondition() > 0) {
             done.accept(refusal.get());
           } else {
-            Replies.gather(scriptEndings, ended -> done.accept(notes.get()));
+            ReplyCollector.gather(scriptEndings, ended -> done.accept(notes.get()));
           }
         },
         done);
@@ -153,15 +153,15 @@ public final class ImportBatch {
     return onConflict == null ? write : new SnapshotWrite(write, onConflict);
   }
 
-  private List<Position.Note> notesOf(List<UpdateResult> results) {
-    List<Position.Note> notes = new ArrayList<>(refused);
+  private List<StreamPosition.Note> notesOf(List<UpdateResult> results) {
+    List<StreamPosition.Note> notes = new ArrayList<>(refused);
     for (int command = 0; command < firstSteps.size() - 1; command++) {
       for (UpdateResult result :
           results.subList(firstSteps.get(command), firstSteps.get(command + 1))) {
         addNote(notes, command, replyOf(result));
       }
     }
-    notes.sort(Comparator.comparingInt(Position.Note::command));
+    notes.sort(Comparator.comparingInt(StreamPosition.Note::command));
     return notes;
   }
 
@@ -169,22 +169,23 @@ public final class ImportBatch {
     return result instanceof UpdateResult.Read ? null : result.reply();
   }
 
-  private static void addNote(List<Position.Note> notes, int command, @Nullable Reply reply) {
+  private static void addNote(List<StreamPosition.Note> notes, int command, @Nullable Reply reply) {
     if (reply instanceof Reply.Error error) {
       String text = error.text();
       notes.add(
-          new Position.Note(command, text.substring(0, Math.min(text.length(), MAX_NOTE_CHARS))));
+          new StreamPosition.Note(
+              command, text.substring(0, Math.min(text.length(), MAX_NOTE_CHARS))));
     } else if (reply instanceof Reply.Simple simple
         && (simple.equals(SnapshotWrite.KEPT) || simple.equals(SnapshotWrite.REPLACED))) {
-      notes.add(new Position.Note(command, simple.text()));
+      notes.add(new StreamPosition.Note(command, simple.text()));
     }
   }
 
   /** Stores the next position, with the notes on the steps before it. */
   private final class LastStep implements TransactionStep {
-    private final List<Position.Note> notes;
+    private final List<StreamPosition.Note> notes;
 
-    LastStep(List<Position.Note> notes) {
+    LastStep(List<StreamPosition.Note> notes) {
       this.notes = notes;
     }
 

@@ -29,7 +29,7 @@ import java.util.TreeMap;
  * @param streams by name; one for each master of the source
  */
 record ImportState(
-    String job, boolean isOpen, int lastStream, SortedMap<String, Position> streams) {
+    String job, boolean isOpen, int lastStream, SortedMap<String, StreamPosition> streams) {
   static final Key KEY = new Key(Database.SYSTEM, "import/state".getBytes(US_ASCII));
 
   private static final int FORMAT = DataFormat.IMPORT_STATE.only();
@@ -51,9 +51,9 @@ record ImportState(
    */
   private ImportState merge(ImportState older) {
     boolean isSameJob = job.equals(older.job);
-    SortedMap<String, Position> merged = new TreeMap<>(streams);
+    SortedMap<String, StreamPosition> merged = new TreeMap<>(streams);
     if (isSameJob) {
-      older.streams.forEach((name, other) -> merged.merge(name, other, Position::furthest));
+      older.streams.forEach((name, other) -> merged.merge(name, other, StreamPosition::furthest));
     }
     merged.replaceAll((name, position) -> position.lost());
     return new ImportState(
@@ -67,8 +67,8 @@ record ImportState(
     return isOpen && job.equals(name);
   }
 
-  Position positionOf(String stream) {
-    return streams.getOrDefault(stream, Position.START);
+  StreamPosition positionOf(String stream) {
+    return streams.getOrDefault(stream, StreamPosition.START);
   }
 
   /** Whether this job is open, and the stream has had so many batches. */
@@ -94,15 +94,15 @@ record ImportState(
 
   /** The mark that the stream's next batch gives its keys. */
   int nextMark(String stream, boolean resyncs) {
-    Position position = streams.get(stream);
+    StreamPosition position = streams.get(stream);
     if (position == null) {
       return Marks.first(lastStream + 1);
     }
     return resyncs ? Marks.next(position.mark()) : position.mark();
   }
 
-  ImportState with(String stream, Position position) {
-    SortedMap<String, Position> next = new TreeMap<>(streams);
+  ImportState with(String stream, StreamPosition position) {
+    SortedMap<String, StreamPosition> next = new TreeMap<>(streams);
     boolean isNew = next.put(stream, position) == null;
     return new ImportState(job, isOpen, isNew ? lastStream + 1 : lastStream, next);
   }
@@ -127,7 +127,7 @@ record ImportState(
         new ImportState(
             in.readString(), in.readBoolean(), in.readVarint(Integer.MAX_VALUE), new TreeMap<>());
     for (int count = in.readCount(1); count > 0; count--) {
-      state.streams.put(in.readString(), Position.read(in));
+      state.streams.put(in.readString(), StreamPosition.read(in));
     }
     return state;
   }

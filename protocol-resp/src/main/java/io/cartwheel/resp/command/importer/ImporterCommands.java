@@ -110,7 +110,7 @@ public final class ImporterCommands {
     String job = Names.of(call.arg(2));
     String stream = Names.of(call.arg(3));
     return onState((state, keys) -> {
-      Position position = state.positionOf(stream);
+      StreamPosition position = state.positionOf(stream);
       Reply offset = position.offset().length == 0 ? Reply.NULL : Reply.bulk(position.offset());
       return state.isOpen(job)
           ? new Reply.Array(List.of(Reply.integer(position.version()), offset))

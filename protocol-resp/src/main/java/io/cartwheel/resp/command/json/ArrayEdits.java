@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 final class ArrayEdits {
   private ArrayEdits() {}
 
-  static Reply append(Invocation in) throws ReplyException {
+  static Reply append(JsonInvocation in) throws ReplyException {
     List<JsonValue> values = valuesFrom(in, 3);
     return editArrays(
         in,
@@ -23,7 +23,7 @@ final class ArrayEdits {
         });
   }
 
-  static Reply insert(Invocation in) throws ReplyException {
+  static Reply insert(JsonInvocation in) throws ReplyException {
     long index = Arguments.integer(in.arg(3));
     List<JsonValue> values = valuesFrom(in, 4);
     return editArrays(
@@ -38,7 +38,7 @@ final class ArrayEdits {
         });
   }
 
-  static Reply pop(Invocation in) throws ReplyException {
+  static Reply pop(JsonInvocation in) throws ReplyException {
     long index = in.integerOr(3, -1);
     return editArrays(
         in,
@@ -52,7 +52,7 @@ final class ArrayEdits {
         });
   }
 
-  static Reply trim(Invocation in) throws ReplyException {
+  static Reply trim(JsonInvocation in) throws ReplyException {
     long start = Arguments.integer(in.arg(3));
     long stop = Arguments.integer(in.arg(4));
     return editArrays(
@@ -85,11 +85,12 @@ final class ArrayEdits {
     return Math.min(fromStart(index, length), length - 1);
   }
 
-  private static List<JsonValue> valuesFrom(Invocation in, int first) {
+  private static List<JsonValue> valuesFrom(JsonInvocation in, int first) {
     return IntStream.range(first, in.argc()).mapToObj(in::value).toList();
   }
 
-  private static Reply editArrays(Invocation in, Invocation.Edit edit) throws ReplyException {
+  private static Reply editArrays(JsonInvocation in, JsonInvocation.Edit edit)
+      throws ReplyException {
     return in.editEach(in.path(2), JsonValue::isArray, " or not an array", edit);
   }
 }

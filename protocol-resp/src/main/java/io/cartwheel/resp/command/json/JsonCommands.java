@@ -8,7 +8,7 @@ import io.cartwheel.resp.command.Handler;
 import io.cartwheel.resp.command.Help;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.Plan;
-import io.cartwheel.resp.command.update.Opcode;
+import io.cartwheel.resp.command.update.UpdateCode;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -26,7 +26,7 @@ public final class JsonCommands {
   }
 
   /** The opcodes of the updates that they make. */
-  public static List<Opcode> opcodes() {
+  public static List<UpdateCode> opcodes() {
     return List.of(JsonUpdate.OPCODE, JsonQuery.OPCODE);
   }
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class JsonGet {
   private JsonGet() {}
 
-  static Reply get(Invocation in) throws ReplyException {
+  static Reply get(JsonInvocation in) throws ReplyException {
     if (in.argc() <= 3 && !(in.argc() == 3 && Args.is(in.arg(2), "NOESCAPE"))) {
       return ofPath(in, in.path(2), JsonPrinter.Layout.COMPACT);
     }
@@ -42,7 +42,7 @@ final class JsonGet {
   }
 
   /** Redis has FORMAT only in RESP3, where STRING is the default. */
-  private static void requireTextFormat(Invocation in, byte[] format) throws ReplyException {
+  private static void requireTextFormat(JsonInvocation in, byte[] format) throws ReplyException {
     if (!in.isResp3()) {
       throw new ReplyException(Reply.err("FORMAT argument is not supported on RESP2"));
     } else if (!Args.is(format, "STRING")) {
@@ -64,12 +64,12 @@ final class JsonGet {
   }
 
   /** For JSON.MGET, where a legacy path without a match is no error. */
-  static Reply getOrNull(Invocation in) throws ReplyException {
+  static Reply getOrNull(JsonInvocation in) throws ReplyException {
     Reply reply = ofPath(in, in.path(in.argc() - 1), JsonPrinter.Layout.COMPACT);
     return reply instanceof Reply.Error ? Reply.NULL : reply;
   }
 
-  private static Reply ofPath(Invocation in, JsonPath path, JsonPrinter.Layout layout)
+  private static Reply ofPath(JsonInvocation in, JsonPath path, JsonPrinter.Layout layout)
       throws ReplyException {
     if (!in.exists()) {
       return Reply.NULL;
@@ -86,7 +86,7 @@ final class JsonGet {
   }
 
   /** An object with a member for each path. They count as legacy paths only if all are. */
-  private static Reply ofPaths(Invocation in, List<JsonPath> paths, JsonPrinter.Layout layout)
+  private static Reply ofPaths(JsonInvocation in, List<JsonPath> paths, JsonPrinter.Layout layout)
       throws ReplyException {
     if (!in.exists()) {
       return Reply.NULL;

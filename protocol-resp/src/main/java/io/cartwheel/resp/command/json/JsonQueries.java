@@ -20,7 +20,7 @@ final class JsonQueries {
 
   private JsonQueries() {}
 
-  static Reply type(Invocation in) throws ReplyException {
+  static Reply type(JsonInvocation in) throws ReplyException {
     JsonPath path = in.path(2);
     Reply types =
         in.exists()
@@ -29,19 +29,19 @@ final class JsonQueries {
     return in.isResp3() ? new Reply.Array(List.of(types)) : types;
   }
 
-  static Reply stringLength(Invocation in) throws ReplyException {
+  static Reply stringLength(JsonInvocation in) throws ReplyException {
     return describeTyped(in, JsonType.STRING, string -> Reply.integer(string.stringLength()));
   }
 
-  static Reply arrayLength(Invocation in) throws ReplyException {
+  static Reply arrayLength(JsonInvocation in) throws ReplyException {
     return describeTyped(in, JsonType.ARRAY, array -> Reply.integer(array.length()));
   }
 
-  static Reply objectLength(Invocation in) throws ReplyException {
+  static Reply objectLength(JsonInvocation in) throws ReplyException {
     return describeTyped(in, JsonType.OBJECT, object -> Reply.integer(object.length()));
   }
 
-  static Reply objectKeys(Invocation in) throws ReplyException {
+  static Reply objectKeys(JsonInvocation in) throws ReplyException {
     return describeTyped(
         in,
         JsonType.OBJECT,
@@ -55,7 +55,7 @@ final class JsonQueries {
         });
   }
 
-  static Reply arrayIndex(Invocation in) throws ReplyException {
+  static Reply arrayIndex(JsonInvocation in) throws ReplyException {
     JsonValue wanted = in.value(3);
     long start = in.integerOr(4, 0);
     long stop = in.integerOr(5, 0);
@@ -82,7 +82,7 @@ final class JsonQueries {
     return -1;
   }
 
-  static Reply memory(Invocation in) throws ReplyException {
+  static Reply memory(JsonInvocation in) throws ReplyException {
     JsonPath path = in.path(3);
     if (!in.exists()) {
       return path.isLegacy() ? Reply.ZERO : Reply.EMPTY_ARRAY;
@@ -90,12 +90,12 @@ final class JsonQueries {
     return describe(in, path, null, match -> Reply.integer(match.sizeBytes()));
   }
 
-  static Reply resp(Invocation in) throws ReplyException {
+  static Reply resp(JsonInvocation in) throws ReplyException {
     JsonPath path = in.path(2);
     return in.exists() ? describe(in, path, null, match -> toResp(in, match)) : Reply.NULL;
   }
 
-  private static Reply toResp(Invocation in, JsonValue value) {
+  private static Reply toResp(JsonInvocation in, JsonValue value) {
     return switch (value.type()) {
       case NULL -> Reply.NULL;
       case BOOLEAN -> new Reply.Simple(Boolean.toString(value.isTrue()));
@@ -117,7 +117,8 @@ final class JsonQueries {
 
   /** A match of another type gives null, or with a legacy path an error. */
   private static Reply describeTyped(
-      Invocation in, JsonType type, Function<JsonValue, Reply> description) throws ReplyException {
+      JsonInvocation in, JsonType type, Function<JsonValue, Reply> description)
+      throws ReplyException {
     JsonPath path = in.path(2);
     if (path.isLegacy() && !in.exists()) {
       return Reply.NULL;
@@ -140,7 +141,10 @@ final class JsonQueries {
    * @param noMatch the reply for a legacy path without one; null for the usual error
    */
   private static Reply describe(
-      Invocation in, JsonPath path, @Nullable Reply noMatch, Function<JsonValue, Reply> description)
+      JsonInvocation in,
+      JsonPath path,
+      @Nullable Reply noMatch,
+      Function<JsonValue, Reply> description)
       throws ReplyException {
     List<JsonValue> matches = path.select(in.root());
     if (!path.isLegacy()) {

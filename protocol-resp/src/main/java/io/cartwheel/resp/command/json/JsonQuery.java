@@ -9,8 +9,8 @@ import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.update.Coded;
 import io.cartwheel.resp.command.update.CommandUpdate;
-import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.command.update.ResultSizes;
+import io.cartwheel.resp.command.update.UpdateCode;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.json.JsonException;
 import io.cartwheel.resp.json.WorkBudget;
@@ -25,7 +25,7 @@ import java.util.List;
  */
 record JsonQuery(JsonRead read, int protocolVersion, long maxBytes, byte[][] argv)
     implements CommandUpdate {
-  static final Opcode OPCODE = new Opcode(181, JsonQuery::decode);
+  static final UpdateCode OPCODE = new UpdateCode(181, JsonQuery::decode);
 
   Reply replyTo(Reading reading) {
     if (read == JsonRead.MGET && !isDocument(reading)) {
@@ -33,8 +33,9 @@ record JsonQuery(JsonRead read, int protocolVersion, long maxBytes, byte[][] arg
     }
     WorkBudget budget = new WorkBudget();
     try {
-      byte[] document = Invocation.documentOf(reading, budget);
-      return read.run(new Invocation(argv, protocolVersion, maxBytes, budget, document).readOnly());
+      byte[] document = JsonInvocation.documentOf(reading, budget);
+      return read.run(
+          new JsonInvocation(argv, protocolVersion, maxBytes, budget, document).readOnly());
     } catch (ReplyException e) {
       return e.reply();
     } catch (JsonException e) {

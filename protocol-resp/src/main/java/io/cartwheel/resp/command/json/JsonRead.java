@@ -28,7 +28,7 @@ enum JsonRead implements Coded {
     return code;
   }
 
-  Reply run(Invocation in) throws ReplyException {
+  Reply run(JsonInvocation in) throws ReplyException {
     return switch (this) {
       case GET -> JsonGet.get(in);
       case MGET -> JsonGet.getOrNull(in);

@@ -7,7 +7,7 @@ import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.update.Coded;
 import io.cartwheel.resp.command.update.KeyUpdate;
-import io.cartwheel.resp.command.update.Opcode;
+import io.cartwheel.resp.command.update.UpdateCode;
 import io.cartwheel.resp.command.update.ValueUpdate;
 import io.cartwheel.resp.json.JsonException;
 import io.cartwheel.resp.json.WorkBudget;
@@ -25,7 +25,7 @@ import java.util.List;
  */
 record JsonUpdate(JsonWrite write, int protocolVersion, long maxBytes, List<Target> targets)
     implements ValueUpdate {
-  static final Opcode OPCODE = new Opcode(180, JsonUpdate::read);
+  static final UpdateCode OPCODE = new UpdateCode(180, JsonUpdate::read);
 
   /**
    * @param newExpiryMillis of a key that does not exist yet
@@ -55,13 +55,13 @@ record JsonUpdate(JsonWrite write, int protocolVersion, long maxBytes, List<Targ
 
   private KeyUpdate.Outcome edit(Target target, Reading reading, WorkBudget budget)
       throws ReplyException {
-    byte[] document = Invocation.documentOf(reading, budget);
+    byte[] document = JsonInvocation.documentOf(reading, budget);
     long expiryMillis =
         document == null ? target.newExpiryMillis : reading.live().get(0).expiryMillis();
     Change change = Change.NONE;
     Reply reply = Reply.OK;
     for (byte[][] argv : target.calls) {
-      Invocation in = new Invocation(argv, protocolVersion, maxBytes, budget, document);
+      JsonInvocation in = new JsonInvocation(argv, protocolVersion, maxBytes, budget, document);
       reply = write.run(in);
       if (reply instanceof Reply.Error) {
         throw new ReplyException(reply);

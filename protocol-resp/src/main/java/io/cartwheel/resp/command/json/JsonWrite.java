@@ -35,7 +35,7 @@ enum JsonWrite implements Coded {
     return event.number();
   }
 
-  Reply run(Invocation in) throws ReplyException {
+  Reply run(JsonInvocation in) throws ReplyException {
     return switch (this) {
       case SET -> ValueEdits.set(in);
       case MSET -> ValueEdits.setOrFail(in);

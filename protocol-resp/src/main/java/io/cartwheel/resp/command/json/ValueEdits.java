@@ -22,7 +22,7 @@ final class ValueEdits {
 
   private ValueEdits() {}
 
-  static Reply set(Invocation in) throws ReplyException {
+  static Reply set(JsonInvocation in) throws ReplyException {
     boolean ifAbsent = in.argc() == 5 && Args.is(in.arg(4), "NX");
     boolean ifPresent = in.argc() == 5 && Args.is(in.arg(4), "XX");
     if (in.argc() > 4 && !ifAbsent && !ifPresent) {
@@ -46,12 +46,12 @@ final class ValueEdits {
   }
 
   /** One triple of JSON.MSET, which sets all its values or none. */
-  static Reply setOrFail(Invocation in) throws ReplyException {
+  static Reply setOrFail(JsonInvocation in) throws ReplyException {
     Reply reply = set(in);
     return reply.equals(Reply.NULL) ? JsonReplies.noPath(in.path(2), "") : reply;
   }
 
-  static Reply merge(Invocation in) throws ReplyException {
+  static Reply merge(JsonInvocation in) throws ReplyException {
     JsonPath path = in.path(2);
     JsonValue patch = in.value(3);
     List<JsonValue> matches = in.exists() ? path.select(in.root()) : List.of();
@@ -65,7 +65,8 @@ final class ValueEdits {
   }
 
   /** For a path without a match: creates the document, or a member of an existing object. */
-  private static Reply create(Invocation in, JsonPath path, JsonValue value) throws ReplyException {
+  private static Reply create(JsonInvocation in, JsonPath path, JsonValue value)
+      throws ReplyException {
     if (path.isRoot()) {
       in.store(value.bytes());
       return Reply.OK;
@@ -89,7 +90,7 @@ final class ValueEdits {
   }
 
   /** As in Redis, the key goes with the last element or member of its root. */
-  static Reply delete(Invocation in) throws ReplyException {
+  static Reply delete(JsonInvocation in) throws ReplyException {
     JsonPath path = in.path(2);
     List<JsonValue> matches = in.exists() ? Splices.outermost(path.select(in.root())) : List.of();
     if (matches.isEmpty()) {
@@ -106,7 +107,7 @@ final class ValueEdits {
     return Reply.integer(matches.size());
   }
 
-  static Reply clear(Invocation in) throws ReplyException {
+  static Reply clear(JsonInvocation in) throws ReplyException {
     JsonPath path = in.path(2);
     Splices splices = in.splices();
     int cleared = 0;
@@ -121,7 +122,7 @@ final class ValueEdits {
     return Reply.integer(cleared);
   }
 
-  static Reply toggle(Invocation in) throws ReplyException {
+  static Reply toggle(JsonInvocation in) throws ReplyException {
     JsonPath path = in.path(2);
     return in.editEach(
         path,
@@ -134,7 +135,7 @@ final class ValueEdits {
         });
   }
 
-  static Reply appendString(Invocation in) throws ReplyException {
+  static Reply appendString(JsonInvocation in) throws ReplyException {
     JsonPath path = in.path(in.argc() == 4 ? 2 : in.argc());
     JsonValue suffix = in.value(in.argc() - 1);
     if (!suffix.isString()) {
@@ -152,14 +153,14 @@ final class ValueEdits {
   }
 
   /** JSON.NUMINCRBY and its relatives. They answer JSON text in RESP2, and an array in RESP3. */
-  static Reply calculate(Invocation in, BinaryOperator<Number> operator) throws ReplyException {
+  static Reply calculate(JsonInvocation in, BinaryOperator<Number> operator) throws ReplyException {
     JsonPath path = in.path(2);
     JsonValue argument = in.value(3);
     if (!argument.isNumber()) {
       return Reply.err("bad input number");
     }
     Number operand = argument.number();
-    Invocation.Edit edit =
+    JsonInvocation.Edit edit =
         (match, splices) -> {
           Number result = operator.apply(match.number(), operand);
           byte[] text = JsonNumbers.format(result);

@@ -25,7 +25,7 @@ import io.cartwheel.resp.command.type.DataTypes;
 import io.cartwheel.resp.command.update.AsTransaction;
 import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.KeyUpdate;
-import io.cartwheel.resp.command.update.Opcode;
+import io.cartwheel.resp.command.update.UpdateCode;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.KeyEvent;
@@ -50,8 +50,8 @@ import org.jspecify.annotations.Nullable;
 record CopyElementsUpdate(
     boolean renames, boolean replaces, boolean isOnlyStep, @Nullable Cursor cursor)
     implements CommandUpdate {
-  static final Opcode OPCODE =
-      new Opcode(
+  static final UpdateCode OPCODE =
+      new UpdateCode(
           71,
           in ->
               new CopyElementsUpdate(

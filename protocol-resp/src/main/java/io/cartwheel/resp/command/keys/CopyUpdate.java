@@ -4,7 +4,7 @@ import io.cartwheel.cluster.version.HeldExpiry;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.update.KeyUpdate;
-import io.cartwheel.resp.command.update.Opcode;
+import io.cartwheel.resp.command.update.UpdateCode;
 import io.cartwheel.resp.command.update.ValueUpdate;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.KeyEvent;
@@ -17,7 +17,8 @@ import java.util.List;
  * @param replaces whether it overwrites whatever the second holds, or leaves that alone
  */
 public record CopyUpdate(boolean replaces) implements ValueUpdate {
-  public static final Opcode OPCODE = new Opcode(12, in -> new CopyUpdate(in.readBoolean()));
+  public static final UpdateCode OPCODE =
+      new UpdateCode(12, in -> new CopyUpdate(in.readBoolean()));
 
   @Override
   public Decision decide(List<Reading> current, long nowMillis) {

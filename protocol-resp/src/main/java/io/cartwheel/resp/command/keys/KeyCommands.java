@@ -12,8 +12,8 @@ import io.cartwheel.resp.command.type.DataTypes;
 import io.cartwheel.resp.command.update.DeleteUpdate;
 import io.cartwheel.resp.command.update.ExpireUpdate;
 import io.cartwheel.resp.command.update.FlushUpdate;
-import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.command.update.PersistUpdate;
+import io.cartwheel.resp.command.update.UpdateCode;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +39,7 @@ public final class KeyCommands {
   }
 
   /** The opcodes of the updates that they make. */
-  public static List<Opcode> opcodes() {
+  public static List<UpdateCode> opcodes() {
     return List.of(
         DeleteUpdate.OPCODE,
         FlushUpdate.OPCODE,

@@ -2,7 +2,7 @@ package io.cartwheel.resp.command.keys;
 
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.version.Reading;
-import io.cartwheel.resp.command.update.Opcode;
+import io.cartwheel.resp.command.update.UpdateCode;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.command.update.ValueUpdate;
 import io.cartwheel.resp.protocol.Reply;
@@ -16,8 +16,8 @@ import java.util.List;
  * @param moves true for MOVE, which answers 0 for a missing key too
  */
 public record RenameUpdate(boolean replaces, boolean moves) implements ValueUpdate {
-  public static final Opcode OPCODE =
-      new Opcode(13, in -> new RenameUpdate(in.readBoolean(), in.readBoolean()));
+  public static final UpdateCode OPCODE =
+      new UpdateCode(13, in -> new RenameUpdate(in.readBoolean(), in.readBoolean()));
 
   static final Reply NO_SUCH_KEY = Reply.err("no such key");
 

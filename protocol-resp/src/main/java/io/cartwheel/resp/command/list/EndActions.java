@@ -56,7 +56,7 @@ final class EndActions {
   }
 
   /**
-   * LMPOP. Its count is an upper bound, and it takes no more than one {@link Portion}.
+   * LMPOP. Its count is an upper bound, and it takes no more than one {@link ListPortion}.
    *
    * @param at the index of the number of keys
    */
@@ -119,7 +119,7 @@ final class EndActions {
 
   private static List<Reply> take(Step step, int key, End end, long most) throws ReplyException {
     return end.pop(
-        step, key, Portion.of(step, key).at(end, step.elements(key, ElementKind.ITEM), most));
+        step, key, ListPortion.of(step, key).at(end, step.elements(key, ElementKind.ITEM), most));
   }
 
   private static Reply withKey(Step step, int key, Reply popped) {

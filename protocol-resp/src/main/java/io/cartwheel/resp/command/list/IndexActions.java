@@ -92,13 +92,13 @@ final class IndexActions {
       }
       Range kept = Range.of(start, stop, items.size());
       if (step.isPart()) {
-        return Sweep.trim(step, argv, kept.from, kept.to);
+        return ListSweep.trim(step, argv, kept.from, kept.to);
       } else if (step.isWhole()) {
         keepOnly(step, items, kept);
         return Reply.OK;
       }
-      Portion portion = Portion.of(step, 0);
-      Portion perEnd = new Portion(portion.items(), portion.bytes() / 2);
+      ListPortion portion = ListPortion.of(step, 0);
+      ListPortion perEnd = new ListPortion(portion.items(), portion.bytes() / 2);
       List<Element> head = perEnd.at(End.LEFT, items, kept.from);
       List<Element> tail =
           perEnd.at(

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a list's note says of its latest {@linkplain Draft#tryKeepOnly rewrite}. That makes old
- * items look new, and a {@link Sweep} under way needs their real age.
+ * items look new, and a {@link ListSweep} under way needs their real age.
  *
  * @param time of the rewrite, which all its items bear
  * @param latestItemTime when the newest of them was really written

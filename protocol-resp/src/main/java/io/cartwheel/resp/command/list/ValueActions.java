@@ -27,7 +27,7 @@ final class ValueActions {
     }
     return step -> {
       Elements items = step.elements(0, ElementKind.ITEM);
-      Search search = new Search(step, argv[0], End.LEFT, ALL);
+      ListSearch search = new ListSearch(step, argv[0], End.LEFT, ALL);
       if (search.find(argv[3])) {
         Lists.insert(step.key(0), search.index() + (isAfter ? 1 : 0), List.of(argv[4]));
         step.tell(0, KeyEvent.LINSERT);
@@ -48,11 +48,11 @@ final class ValueActions {
       if (step.hasLostCollection(ElementKind.ITEM)) {
         return Reply.ZERO;
       } else if (step.isPart()) {
-        return Sweep.remove(step, argv, end, wanted);
+        return ListSweep.remove(step, argv, end, wanted);
       } else if (step.isWhole() && wanted == ALL) {
         step.execution().expectRows(step.elements(0, ElementKind.ITEM).size());
       }
-      Search search = new Search(step, argv[0], end, ALL);
+      ListSearch search = new ListSearch(step, argv[0], end, ALL);
       List<byte[]> names = new ArrayList<>();
       while (names.size() < wanted && search.find(argv[3])) {
         names.add(search.name());
@@ -112,7 +112,7 @@ final class ValueActions {
   private record Positions(byte[][] argv, long rank, long count, long maxLength) implements Action {
     @Override
     public Reply run(Step step) throws ReplyException {
-      Search search = new Search(step, argv[0], rank < 0 ? End.RIGHT : End.LEFT, maxLength);
+      ListSearch search = new ListSearch(step, argv[0], rank < 0 ? End.RIGHT : End.LEFT, maxLength);
       List<Reply> indexes = new ArrayList<>();
       long wanted = Math.abs(count);
       long nextRank = rank;

@@ -1,6 +1,6 @@
 package io.cartwheel.resp.command.plan;
 
-import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.node.admin.RingView;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.CopiesRequest;
 import io.cartwheel.cluster.ring.Key;

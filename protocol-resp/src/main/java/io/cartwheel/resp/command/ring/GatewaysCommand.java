@@ -1,6 +1,6 @@
 package io.cartwheel.resp.command.ring;
 
-import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.node.admin.RingView;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;

@@ -3,7 +3,7 @@ package io.cartwheel.resp.command.ring;
 import static io.cartwheel.cluster.ring.KeyspaceEdit.MAX_PREFIX_BYTES;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.cartwheel.cluster.node.KeyspaceAdmin;
+import io.cartwheel.cluster.node.admin.KeyspaceAdmin;
 import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.KeyPolicy;
 import io.cartwheel.cluster.ring.Keyspace;

@@ -2,7 +2,7 @@ package io.cartwheel.resp.command.ring;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.node.admin.RingView;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.resp.command.plan.ReplyException;

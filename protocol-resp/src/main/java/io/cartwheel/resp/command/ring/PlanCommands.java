@@ -2,9 +2,9 @@ package io.cartwheel.resp.command.ring;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.cartwheel.cluster.node.KeyspaceAdmin;
-import io.cartwheel.cluster.node.RingAdmin;
-import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.node.admin.KeyspaceAdmin;
+import io.cartwheel.cluster.node.admin.RingAdmin;
+import io.cartwheel.cluster.node.admin.RingView;
 import io.cartwheel.cluster.ring.Intake;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.MemberState;

@@ -4,8 +4,8 @@ import static io.cartwheel.resp.command.ring.PlanCommands.admin;
 import static io.cartwheel.resp.command.ring.PlanCommands.isReachable;
 import static io.cartwheel.resp.command.ring.PlanCommands.word;
 
-import io.cartwheel.cluster.node.RingAdmin;
-import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.node.admin.RingAdmin;
+import io.cartwheel.cluster.node.admin.RingView;
 import io.cartwheel.cluster.ring.Load;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.MemberState.Status;

@@ -2,7 +2,7 @@ package io.cartwheel.resp.command.ring;
 
 import static io.cartwheel.resp.command.Handler.local;
 
-import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.node.admin.RingView;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Member;

@@ -2,7 +2,7 @@ package io.cartwheel.resp.command.ring;
 
 import io.cartwheel.cluster.antientropy.PeerSync;
 import io.cartwheel.cluster.antientropy.RepairView;
-import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.node.admin.RingView;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.argument.Arguments;

@@ -1,7 +1,7 @@
 package io.cartwheel.resp.command.ring;
 
 import io.cartwheel.cluster.format.NodeVersions;
-import io.cartwheel.cluster.node.UpgradeAdmin;
+import io.cartwheel.cluster.node.admin.UpgradeAdmin;
 import io.cartwheel.resp.acl.AccessControl;
 import io.cartwheel.resp.acl.PeerProtection;
 import io.cartwheel.resp.command.Args;

@@ -3,7 +3,7 @@ package io.cartwheel.resp.command.server;
 import static io.cartwheel.resp.command.CommandSpec.command;
 
 import io.cartwheel.cluster.handoff.HintsView;
-import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.node.admin.RingView;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.KeyCount;

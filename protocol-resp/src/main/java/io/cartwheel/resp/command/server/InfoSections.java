@@ -1,6 +1,6 @@
 package io.cartwheel.resp.command.server;
 
-import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.node.admin.RingView;
 import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.DepartedGateway;
 import io.cartwheel.cluster.ring.KeyCount;

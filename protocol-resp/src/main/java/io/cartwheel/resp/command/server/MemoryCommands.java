@@ -2,7 +2,7 @@ package io.cartwheel.resp.command.server;
 
 import static io.cartwheel.resp.command.Handler.local;
 
-import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.node.admin.RingView;
 import io.cartwheel.cluster.ring.Load;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;

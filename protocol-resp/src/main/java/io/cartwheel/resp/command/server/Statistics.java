@@ -6,7 +6,7 @@ import com.codahale.metrics.Histogram;
 import com.codahale.metrics.Metric;
 import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.Snapshot;
-import io.cartwheel.cluster.node.NodeMetrics;
+import io.cartwheel.cluster.node.admin.NodeMetrics;
 import io.cartwheel.resp.metrics.FrontMetrics;
 import java.util.LinkedHashMap;
 import java.util.Locale;

@@ -39,7 +39,7 @@ enum Pop {
     long count = Arguments.atLeast(0, argv[2], "value is out of range, must be positive");
     return step -> {
       Ranking byScore = SortedSets.members(step, 0).byValue();
-      Span span = end(byScore, count);
+      RankRange span = end(byScore, count);
       long now = Removals.slice(step, byScore, span, this == MAX).size();
       Reply taken = MemberFormat.of(step, true).array(take(step, 0, now));
       return now == span.size()
@@ -126,7 +126,7 @@ enum Pop {
   /** Removes up to so many members; returns them, the outermost first. */
   private List<Element> take(Step step, int key, long count) throws ReplyException {
     Ranking byScore = SortedSets.members(step, key).byValue();
-    Span span = end(byScore, count);
+    RankRange span = end(byScore, count);
     List<Element> taken = new ArrayList<>(byScore.range(span.from(), span.to()));
     Removals.remove(step, key, taken.stream().map(Element::name).toList(), event);
     if (this == MAX) {
@@ -135,7 +135,7 @@ enum Pop {
     return taken;
   }
 
-  private Span end(Ranking byScore, long count) {
-    return new Span(0, byScore.size()).limited(0, count, this == MAX);
+  private RankRange end(Ranking byScore, long count) {
+    return new RankRange(0, byScore.size()).limited(0, count, this == MAX);
   }
 }

@@ -92,7 +92,7 @@ final class RangeQuery {
 
   private Reply list(Step step, Selection selection) throws ReplyException {
     Ranking byScore = SortedSets.members(step, 0).byValue();
-    Span span = selection.in(byScore);
+    RankRange span = selection.in(byScore);
     MemberFormat format = MemberFormat.of(step, withScores);
     return step.list(
         new Listing(
@@ -107,7 +107,7 @@ final class RangeQuery {
 
   private static Reply store(Step step, Selection selection) throws ReplyException {
     Ranking byScore = SortedSets.members(step, 1).byValue();
-    Span span = selection.in(byScore);
+    RankRange span = selection.in(byScore);
     return SortedSets.store(step, 0, byScore.range(span.from(), span.to()), KeyEvent.ZRANGESTORE);
   }
 }

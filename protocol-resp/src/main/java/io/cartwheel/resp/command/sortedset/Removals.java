@@ -34,7 +34,7 @@ final class Removals {
   private static Reply removeRange(
       Step step, byte[][] argv, By by, Selection selection, KeyEvent event) throws ReplyException {
     Ranking byScore = SortedSets.members(step, 0).byValue();
-    Span span = selection.in(byScore);
+    RankRange span = selection.in(byScore);
     if (step.isWhole()) {
       List<Rewrite.Range> kept =
           List.of(new Rewrite.Range(0, span.from()), new Rewrite.Range(span.to(), byScore.size()));
@@ -44,12 +44,12 @@ final class Removals {
       }
       step.execution().expectRows(span.size());
     }
-    Span slice = slice(step, byScore, span, false);
+    RankRange slice = slice(step, byScore, span, false);
     Reply removed = Reply.integer(remove(step, 0, byScore.names(slice.from(), slice.to()), event));
     if (slice.size() == span.size()) {
       return removed;
     }
-    Span rest = new Span(span.from(), span.to() - slice.size());
+    RankRange rest = new RankRange(span.from(), span.to() - slice.size());
     return step.goOn(removed, by == By.RANK ? withRanks(argv, rest, byScore.size()) : argv);
   }
 
@@ -57,7 +57,8 @@ final class Removals {
    * Each rank counts from the same end as before, so that {@code 0 -101} leaves the best hundred
    * whatever others write between two steps.
    */
-  private static byte[][] withRanks(byte[][] argv, Span rest, long size) throws ReplyException {
+  private static byte[][] withRanks(byte[][] argv, RankRange rest, long size)
+      throws ReplyException {
     long start = rest.from() - (Arguments.integer(argv[2]) < 0 ? size : 0);
     long stop = rest.to() - 1 - (Arguments.integer(argv[3]) < 0 ? size : 0);
     return new byte[][] {argv[0], argv[1], word(start), word(stop)};
@@ -68,8 +69,8 @@ final class Removals {
   }
 
   /** As much of one end of a span as this step is to remove. */
-  static Span slice(Step step, Ranking byScore, Span span, boolean fromTheEnd) {
-    Span counted = span.limited(0, step.slice(), fromTheEnd);
+  static RankRange slice(Step step, Ranking byScore, RankRange span, boolean fromTheEnd) {
+    RankRange counted = span.limited(0, step.slice(), fromTheEnd);
     return counted.limited(
         0,
         byScore.fitting(counted.from(), counted.to(), fromTheEnd, step.sliceBytes()),

@@ -54,7 +54,7 @@ record ScoreSweep(boolean isScan, byte[] low, byte[] high, byte[] cursor) {
     if (in != null) {
       sweep = new ScoreSweep(in.readBoolean(), in.readBytes(), in.readBytes(), in.readBytes());
     } else {
-      Span span =
+      RankRange span =
           Selection.parse(Selection.By.SCORE, argv[2], argv[3], false).in(members.byValue());
       if (span.size() == 0) {
         return Reply.ZERO;
@@ -94,9 +94,9 @@ record ScoreSweep(boolean isScan, byte[] low, byte[] high, byte[] cursor) {
   private Reply search(Step step, byte[][] argv, Ranking byScore) throws ReplyException {
     byte[] aboveHigh =
         ByteBuffer.allocate(Long.BYTES).putLong(ByteBuffer.wrap(high).getLong() + 1).array();
-    Span span = new Span(byScore.rank(low), byScore.rank(aboveHigh));
-    Span most = span.limited(0, Math.max(1, step.slice() / MEMORY_PER_FOUND), false);
-    Span slice = Removals.slice(step, byScore, most, false);
+    RankRange span = new RankRange(byScore.rank(low), byScore.rank(aboveHigh));
+    RankRange most = span.limited(0, Math.max(1, step.slice() / MEMORY_PER_FOUND), false);
+    RankRange slice = Removals.slice(step, byScore, most, false);
     byte[] nextLow = slice.size() == span.size() ? null : byScore.at(slice.to()).value();
     Reply removed = remove(step, byScore.names(slice.from(), slice.to()));
     return nextLow == null

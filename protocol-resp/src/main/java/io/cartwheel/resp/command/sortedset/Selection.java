@@ -15,7 +15,7 @@ import java.util.Arrays;
 @FunctionalInterface
 interface Selection {
   /** Where those members are; their number does not matter to the cost. */
-  Span in(Ranking byScore);
+  RankRange in(Ranking byScore);
 
   /** What the bounds speak of. */
   enum By {
@@ -50,12 +50,12 @@ interface Selection {
       long size = byScore.size();
       long from = start < 0 ? Math.max(0, size + start) : Math.min(start, size);
       long to = stop < 0 ? Math.max(0, size + stop + 1) : Math.min(stop, size - 1) + 1;
-      return isReversed ? new Span(size - to, size - from) : new Span(from, to);
+      return isReversed ? new RankRange(size - to, size - from) : new RankRange(from, to);
     };
   }
 
   private static Selection between(Cut lower, Cut upper) {
-    return byScore -> new Span(lower.in(byScore), upper.in(byScore));
+    return byScore -> new RankRange(lower.in(byScore), upper.in(byScore));
   }
 
   private static Cut atScore(byte[] word, boolean isUpper) throws ReplyException {

@@ -37,14 +37,14 @@ final class Backlog {
   record Position(StreamId lastId, long entriesRead) {}
 
   private final StreamKey stream;
-  private final Progress progress;
+  private final GroupProgress progress;
   private final Ranking byWriter;
   private final List<Run> runs = new ArrayList<>();
 
   /** Those of the group's spans in which any entry is left. */
   private final List<Span> inhabited = new ArrayList<>();
 
-  Backlog(StreamKey stream, Progress progress) {
+  Backlog(StreamKey stream, GroupProgress progress) {
     this.stream = stream;
     this.progress = progress;
     this.byWriter = stream.draft().elements(ElementKind.ENTRY).byValue();
@@ -142,7 +142,7 @@ final class Backlog {
   }
 
   /** The group's progress once it has been given these. */
-  Progress after(List<Entry> given) {
+  GroupProgress after(List<Entry> given) {
     Totals totals = stream.totals();
     StreamId lastId = progress.lastId();
     long read = progress.entriesRead();
@@ -162,6 +162,6 @@ final class Backlog {
         Together.map(
             Span.union(given.stream().map(Entry::span).toList()),
             new Gaps(stream.draft())::widened));
-    return new Progress(progress.epoch(), progress.startId(), lastId, read, Span.union(spans));
+    return new GroupProgress(progress.epoch(), progress.startId(), lastId, read, Span.union(spans));
   }
 }

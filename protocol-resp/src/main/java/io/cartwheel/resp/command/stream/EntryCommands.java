@@ -174,7 +174,7 @@ final class EntryCommands {
   /** IDs that a group has passed may be used again; such entries have not come late. */
   private static void onLastIdLowered(StreamKey stream, StreamId id) {
     for (Group group : Group.allOf(stream)) {
-      Progress progress = group.progress();
+      GroupProgress progress = group.progress();
       if (progress.lastId().isAfter(id)) {
         group.store(progress.skippingTo(progress.lastId()));
       }

@@ -65,7 +65,7 @@ final class GroupCommands {
       if (!stream.exists()) {
         stream.reset(StreamId.MIN, StreamId.MIN, 0);
       }
-      group.store(new Progress(0, id, id, options.entriesRead, List.of()));
+      group.store(new GroupProgress(0, id, id, options.entriesRead, List.of()));
       step.tell(0, KeyEvent.XGROUP_CREATE);
       return Reply.OK;
     };
@@ -81,7 +81,7 @@ final class GroupCommands {
       StreamId id =
           Args.is(argv[4], "$") ? group.stream().lastId() : Interval.parseBound(argv[4], 0);
       group.store(
-          new Progress(group.progress().epoch() + 1, id, id, options.entriesRead, List.of()));
+          new GroupProgress(group.progress().epoch() + 1, id, id, options.entriesRead, List.of()));
       step.tell(0, KeyEvent.XGROUP_SETID);
       return Reply.OK;
     };

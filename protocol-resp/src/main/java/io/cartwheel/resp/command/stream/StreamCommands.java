@@ -62,7 +62,7 @@ public final class StreamCommands {
                 .complexity("O(m log n)")
                 .arguments("key [KEEPREF | DELREF | ACKED] IDS numids id [id ...]"),
             "Removes entries by their IDs, with regard to the consumer groups.",
-            Deletion::delete),
+            EntryDeletion::delete),
         CollectionCommand.of(
             command("xsetid", -3, "stream", "5.0.0")
                 .flags("write", "denyoom", "fast")
@@ -135,7 +135,7 @@ public final class StreamCommands {
                 .complexity("O(m log n)")
                 .arguments("key group [KEEPREF | DELREF | ACKED] IDS numids id [id ...]"),
             "Acknowledges pending entries, and removes them from the stream.",
-            Deletion::acknowledgeAndDelete),
+            EntryDeletion::acknowledgeAndDelete),
         CollectionCommand.of(
             command("xpending", -3, "stream", "5.0.0")
                 .flags("readonly")

@@ -89,7 +89,7 @@ final class StreamInfo {
 
   /** Redis's estimate, unless entries have come late, of which that would know nothing. */
   private static Reply lag(Group group, Backlog backlog) {
-    Progress progress = group.progress();
+    GroupProgress progress = group.progress();
     Totals totals = group.stream().totals();
     if (totals.length() == 0 || !backlog.completeUpTo().equals(progress.lastId())) {
       return Reply.integer(backlog.size());

@@ -23,7 +23,7 @@ public final class StreamState {
   public static byte @Nullable [] merged(byte[] name, Row row) {
     if (row.liveCount(0) > 1) {
       if (Group.isProgress(name)) {
-        return Progress.merged(row).bytes();
+        return GroupProgress.merged(row).bytes();
       } else if (Past.isNamed(name)) {
         return Past.merged(row).element().value();
       }

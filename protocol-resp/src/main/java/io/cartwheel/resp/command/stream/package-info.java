@@ -6,7 +6,7 @@
  * kind          name                     value
  * ENTRY         ID, distinction          span, node, fields          Entry
  * STREAM_STATE  's'                      what removed entries told   Past
- * STREAM_STATE  'g', group               what it has been given      Progress
+ * STREAM_STATE  'g', group               what it has been given      GroupProgress
  * STREAM_STATE  'c', group, consumer     when it was seen, active    ConsumerTimes
  * PENDING       group, ID                consumer, time, deliveries  Pending
  * GAP           span                                                 Gaps

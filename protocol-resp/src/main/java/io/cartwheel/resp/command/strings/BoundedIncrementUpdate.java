@@ -6,7 +6,7 @@ import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.update.KeyUpdate;
-import io.cartwheel.resp.command.update.Opcode;
+import io.cartwheel.resp.command.update.UpdateCode;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.KeyEvent;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record BoundedIncrementUpdate(BoundedIncrement increment, int flags, long expiryMillis)
     implements KeyUpdate {
-  public static final Opcode OPCODE = new Opcode(15, BoundedIncrementUpdate::read);
+  public static final UpdateCode OPCODE = new UpdateCode(15, BoundedIncrementUpdate::read);
 
   /** A sum beyond a bound becomes that bound. */
   public static final int SATURATES = 1;

@@ -6,7 +6,7 @@ import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.update.KeyUpdate;
-import io.cartwheel.resp.command.update.Opcode;
+import io.cartwheel.resp.command.update.UpdateCode;
 import io.cartwheel.resp.protocol.Reply;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param isDelifeq DELIFEQ has another error for a key that is no string
  */
 public record DeleteIfUpdate(ValueCondition condition, boolean isDelifeq) implements KeyUpdate {
-  public static final Opcode OPCODE = new Opcode(35, DeleteIfUpdate::read);
+  public static final UpdateCode OPCODE = new UpdateCode(35, DeleteIfUpdate::read);
 
   private static final Reply.Error NO_STRING =
       Reply.err("Key should be of string type if conditions are specified");

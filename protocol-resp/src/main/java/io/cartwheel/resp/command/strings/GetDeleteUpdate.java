@@ -5,13 +5,13 @@ import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.update.KeyUpdate;
-import io.cartwheel.resp.command.update.Opcode;
+import io.cartwheel.resp.command.update.UpdateCode;
 import io.cartwheel.resp.protocol.Reply;
 import org.jspecify.annotations.Nullable;
 
 /** GETDEL. Answers the value, and deletes it. */
 public record GetDeleteUpdate() implements KeyUpdate {
-  public static final Opcode OPCODE = new Opcode(3, GetDeleteUpdate::read);
+  public static final UpdateCode OPCODE = new UpdateCode(3, GetDeleteUpdate::read);
 
   @Override
   public Traits traits() {

@@ -5,7 +5,7 @@ import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.update.KeyUpdate;
-import io.cartwheel.resp.command.update.Opcode;
+import io.cartwheel.resp.command.update.UpdateCode;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.KeyEvent;
 import java.util.List;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param expiryMillis absolute, relative, or {@link Sibling#NO_EXPIRY} to remove the expiry
  */
 public record GetExpireUpdate(long expiryMillis) implements KeyUpdate {
-  public static final Opcode OPCODE = new Opcode(4, GetExpireUpdate::read);
+  public static final UpdateCode OPCODE = new UpdateCode(4, GetExpireUpdate::read);
 
   @Override
   public Traits traits() {

@@ -3,7 +3,7 @@ package io.cartwheel.resp.command.strings;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.update.KeyUpdate;
-import io.cartwheel.resp.command.update.Opcode;
+import io.cartwheel.resp.command.update.UpdateCode;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.KeyEvent;
 import java.util.List;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param newExpiryMillis of a key that does not exist yet
  */
 public record IncrementFloatUpdate(byte[] delta, long newExpiryMillis) implements KeyUpdate {
-  public static final Opcode OPCODE = new Opcode(8, IncrementFloatUpdate::read);
+  public static final UpdateCode OPCODE = new UpdateCode(8, IncrementFloatUpdate::read);
   private static final Reply NOT_A_FLOAT = Reply.err("value is not a valid float");
 
   @Override

@@ -6,7 +6,7 @@ import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.update.KeyUpdate;
-import io.cartwheel.resp.command.update.Opcode;
+import io.cartwheel.resp.command.update.UpdateCode;
 import io.cartwheel.resp.protocol.RedisNumbers;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.KeyEvent;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param newExpiryMillis of a key that does not exist yet
  */
 public record IncrementUpdate(long delta, long newExpiryMillis) implements KeyUpdate {
-  public static final Opcode OPCODE = new Opcode(7, IncrementUpdate::read);
+  public static final UpdateCode OPCODE = new UpdateCode(7, IncrementUpdate::read);
   private static final Reply OVERFLOW = Reply.err("increment or decrement would overflow");
 
   @Override

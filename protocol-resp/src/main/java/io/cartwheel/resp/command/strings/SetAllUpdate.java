@@ -7,7 +7,7 @@ import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.resp.command.update.KeyUpdate;
-import io.cartwheel.resp.command.update.Opcode;
+import io.cartwheel.resp.command.update.UpdateCode;
 import io.cartwheel.resp.command.update.ValueUpdate;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.KeyEvent;
@@ -21,7 +21,7 @@ import java.util.List;
  * @param ifNone whether none of the keys may exist
  */
 public record SetAllUpdate(List<Item> items, boolean ifNone) implements ValueUpdate {
-  public static final Opcode OPCODE = new Opcode(11, SetAllUpdate::read);
+  public static final UpdateCode OPCODE = new UpdateCode(11, SetAllUpdate::read);
 
   /**
    * @param expiryMillis absolute, relative, or {@link

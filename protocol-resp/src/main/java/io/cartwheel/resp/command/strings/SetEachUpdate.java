@@ -5,7 +5,7 @@ import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Reading;
-import io.cartwheel.resp.command.update.Opcode;
+import io.cartwheel.resp.command.update.UpdateCode;
 import io.cartwheel.resp.command.update.ValueUpdate;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.KeyEvent;
@@ -18,7 +18,7 @@ import java.util.List;
  * @param sets in the order of the keys of the request; all have the same flags
  */
 public record SetEachUpdate(List<SetUpdate> sets) implements ValueUpdate {
-  public static final Opcode OPCODE = new Opcode(54, SetEachUpdate::read);
+  public static final UpdateCode OPCODE = new UpdateCode(54, SetEachUpdate::read);
 
   @Override
   public Traits traits() {

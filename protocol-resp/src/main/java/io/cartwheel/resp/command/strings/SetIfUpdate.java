@@ -7,7 +7,7 @@ import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.update.KeyUpdate;
-import io.cartwheel.resp.command.update.Opcode;
+import io.cartwheel.resp.command.update.UpdateCode;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.KeyEvent;
 import java.util.List;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** SET with IFEQ, IFNE, IFDEQ or IFDNE: is carried out only if the value meets the condition. */
 public record SetIfUpdate(ValueCondition condition, SetUpdate set) implements KeyUpdate {
-  public static final Opcode OPCODE = new Opcode(34, SetIfUpdate::read);
+  public static final UpdateCode OPCODE = new UpdateCode(34, SetIfUpdate::read);
 
   @Override
   public Traits traits() {

@@ -3,7 +3,7 @@ package io.cartwheel.resp.command.strings;
 import io.cartwheel.cluster.version.BlockString;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.resp.command.argument.Arguments;
-import io.cartwheel.resp.command.update.Opcode;
+import io.cartwheel.resp.command.update.UpdateCode;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.KeyEvent;
 import java.util.List;
@@ -18,7 +18,7 @@ import java.util.List;
  */
 public record SetRangeUpdate(long offset, byte[] part, long newExpiryMillis, long maxSizeBytes)
     implements StringEdit {
-  public static final Opcode OPCODE = new Opcode(6, SetRangeUpdate::read);
+  public static final UpdateCode OPCODE = new UpdateCode(6, SetRangeUpdate::read);
 
   @Override
   public Edited edit(BlockString before) {

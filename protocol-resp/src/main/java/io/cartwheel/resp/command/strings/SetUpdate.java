@@ -8,7 +8,7 @@ import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.update.KeyUpdate;
-import io.cartwheel.resp.command.update.Opcode;
+import io.cartwheel.resp.command.update.UpdateCode;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.KeyEvent;
 import java.util.List;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *     of a key that does not exist yet
  */
 public record SetUpdate(int flags, long expiryMillis, byte[] value) implements KeyUpdate {
-  public static final Opcode OPCODE = new Opcode(1, SetUpdate::read);
+  public static final UpdateCode OPCODE = new UpdateCode(1, SetUpdate::read);
 
   /** Only if nothing lives. */
   public static final int IF_NONE = 1;

@@ -1,7 +1,7 @@
 package io.cartwheel.resp.command.strings;
 
 import io.cartwheel.resp.command.CommandSpec;
-import io.cartwheel.resp.command.update.Opcode;
+import io.cartwheel.resp.command.update.UpdateCode;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -22,7 +22,7 @@ public final class StringCommands {
   }
 
   /** The opcodes of the updates that they make. */
-  public static List<Opcode> opcodes() {
+  public static List<UpdateCode> opcodes() {
     return List.of(
         SetUpdate.OPCODE,
         SetIfUpdate.OPCODE,

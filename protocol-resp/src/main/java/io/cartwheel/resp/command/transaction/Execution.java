@@ -121,7 +121,7 @@ final class Execution {
     if (earlyReads.isEmpty()) {
       commit.run();
     } else {
-      Replies.gather(
+      ReplyCollector.gather(
           earlyReads,
           read -> {
             earlyReplies.addAll(read);
@@ -179,15 +179,16 @@ final class Execution {
     if (transaction.failedCondition() > 0) {
       done.accept(Reply.NULL_ARRAY);
     } else if (isSequential) {
-      Replies.gatherInTurn(endings, exec.client()::run, ended -> onReplies(ended, this::flush));
+      ReplyCollector.gatherInTurn(
+          endings, exec.client()::run, ended -> onReplies(ended, this::flush));
     } else {
-      Replies.gather(endings, ended -> onReplies(ended, this::flush));
+      ReplyCollector.gather(endings, ended -> onReplies(ended, this::flush));
     }
   }
 
   private void flush() {
     exec.detach();
-    Replies.gather(
+    ReplyCollector.gather(
         List.of(add(remaining.remove(), begin())),
         flushed -> onReplies(flushed, () -> runUntilFlush(begin())));
   }

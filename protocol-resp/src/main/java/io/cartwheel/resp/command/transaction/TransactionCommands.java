@@ -12,8 +12,8 @@ import io.cartwheel.resp.command.plan.Plan.Join;
 import io.cartwheel.resp.command.session.Transaction;
 import io.cartwheel.resp.command.session.WatchedKeys;
 import io.cartwheel.resp.command.update.MessageStep;
-import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.command.update.SliceQuery;
+import io.cartwheel.resp.command.update.UpdateCode;
 import io.cartwheel.resp.command.update.VersionedQuery;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.StateBudget;
@@ -69,11 +69,11 @@ public final class TransactionCommands {
         TxnCommand.spec(table));
   }
 
-  public static List<Opcode> opcodes() {
+  public static List<UpdateCode> opcodes() {
     return List.of(
         TransactionUpdate.OPCODE,
         WatchCondition.OPCODE,
-        Comparison.OPCODE,
+        KeyCondition.OPCODE,
         VersionedQuery.OPCODE,
         SliceQuery.OPCODE,
         InstantQuery.OPCODE,

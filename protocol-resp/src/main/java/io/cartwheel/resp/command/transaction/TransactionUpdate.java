@@ -12,8 +12,8 @@ import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.resp.command.plan.AtomicStep;
 import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.MessageStep;
-import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.command.update.SliceQuery;
+import io.cartwheel.resp.command.update.UpdateCode;
 import io.cartwheel.resp.command.update.UpdateResult;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -27,7 +27,7 @@ import java.util.List;
  *     long
  */
 public record TransactionUpdate(List<AtomicStep> steps, long maxBytes) implements CommandUpdate {
-  static final Opcode OPCODE = new Opcode(50, TransactionUpdate::read);
+  static final UpdateCode OPCODE = new UpdateCode(50, TransactionUpdate::read);
 
   @Override
   public UpdateResult execute(WorkingSet keys) {
@@ -139,11 +139,11 @@ public record TransactionUpdate(List<AtomicStep> steps, long maxBytes) implement
     }
   }
 
-  private static TransactionUpdate read(ByteReader in, Opcode.Decoder updates) {
+  private static TransactionUpdate read(ByteReader in, UpdateCode.Decoder updates) {
     return new TransactionUpdate(in.readList(step -> readStep(step, updates)), in.readLong());
   }
 
-  private static AtomicStep readStep(ByteReader in, Opcode.Decoder updates) {
+  private static AtomicStep readStep(ByteReader in, UpdateCode.Decoder updates) {
     if (!in.readBoolean()) {
       return new AtomicStep.Read(in.readInt());
     }

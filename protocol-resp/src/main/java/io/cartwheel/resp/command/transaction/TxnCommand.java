@@ -118,12 +118,13 @@ record TxnCommand(CommandTable table) implements CompoundHandler {
         done -> transaction.commit(() -> answer(transaction, reads, writes, done), done));
   }
 
-  private static Comparison comparison(Call call, Key key, TxnItems.If item) throws ReplyException {
+  private static KeyCondition comparison(Call call, Key key, TxnItems.If item)
+      throws ReplyException {
     int operandAt = item.keyAt() + 2;
-    return new Comparison(
+    return new KeyCondition(
         item.kind(),
-        item.kind() == Comparison.Kind.EQ ? call.arg(operandAt) : new byte[0],
-        item.kind() == Comparison.Kind.TOKEN
+        item.kind() == KeyCondition.Kind.EQ ? call.arg(operandAt) : new byte[0],
+        item.kind() == KeyCondition.Kind.TOKEN
             ? Tokens.read(key, call.arg(operandAt))
             : VersionVector.EMPTY);
   }
@@ -135,7 +136,7 @@ record TxnCommand(CommandTable table) implements CompoundHandler {
       Consumer<Reply> done) {
     int failed = transaction.failedCondition();
     Reply read = new Reply.Array(reads.stream().map(Supplier::get).toList());
-    Replies.gather(
+    ReplyCollector.gather(
         failed == 0 ? writes : List.of(),
         written ->
             done.accept(

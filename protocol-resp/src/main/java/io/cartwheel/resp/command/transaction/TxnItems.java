@@ -22,7 +22,7 @@ record TxnItems(List<If> comparisons, List<Integer> reads, List<Write> writes) {
   private static final int SHOWN_BYTES = 128;
 
   /** The operand, if there is one, is two words after the key. */
-  record If(int keyAt, Comparison.Kind kind) {}
+  record If(int keyAt, KeyCondition.Kind kind) {}
 
   /**
    * SET, DEL or CALL, as the command that it runs.
@@ -39,7 +39,7 @@ record TxnItems(List<If> comparisons, List<Integer> reads, List<Write> writes) {
     int at = 1;
     while (at < argv.length && Args.is(argv[at], "IF")) {
       require(at + 3 <= argv.length);
-      Comparison.Kind kind = Args.constant(Comparison.Kind.values(), argv[at + 2]);
+      KeyCondition.Kind kind = Args.constant(KeyCondition.Kind.values(), argv[at + 2]);
       if (kind == null) {
         throw new ReplyException(Arguments.SYNTAX_ERROR);
       }

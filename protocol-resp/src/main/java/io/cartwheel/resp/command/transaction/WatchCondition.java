@@ -9,12 +9,12 @@ import io.cartwheel.cluster.version.Dot;
 import io.cartwheel.cluster.version.RowCodec;
 import io.cartwheel.resp.command.session.KeyVersion;
 import io.cartwheel.resp.command.update.CommandUpdate;
-import io.cartwheel.resp.command.update.Opcode;
+import io.cartwheel.resp.command.update.UpdateCode;
 import io.cartwheel.resp.command.update.UpdateResult;
 
 /** The step of EXEC that ends it if a watched key has changed. */
 record WatchCondition(KeyVersion watched) implements CommandUpdate {
-  static final Opcode OPCODE = new Opcode(52, WatchCondition::read);
+  static final UpdateCode OPCODE = new UpdateCode(52, WatchCondition::read);
 
   @Override
   public UpdateResult execute(WorkingSet keys) {

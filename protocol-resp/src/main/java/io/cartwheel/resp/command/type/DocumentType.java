@@ -5,7 +5,7 @@ import io.cartwheel.cluster.version.KeyType;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.EncodingLimits;
 import io.cartwheel.resp.command.json.JsonCommands;
-import io.cartwheel.resp.command.update.Opcode;
+import io.cartwheel.resp.command.update.UpdateCode;
 import io.cartwheel.resp.json.JsonException;
 import io.cartwheel.resp.json.JsonText;
 import io.cartwheel.resp.rdb.ValueKind;
@@ -24,7 +24,7 @@ final class DocumentType extends ValueType {
   }
 
   @Override
-  public List<Opcode> opcodes() {
+  public List<UpdateCode> opcodes() {
     return JsonCommands.opcodes();
   }
 

@@ -10,7 +10,7 @@ import io.cartwheel.resp.command.bitmap.BitmapCommands;
 import io.cartwheel.resp.command.hyperloglog.HyperLogLogCommands;
 import io.cartwheel.resp.command.strings.StringCommands;
 import io.cartwheel.resp.command.strings.StringViews;
-import io.cartwheel.resp.command.update.Opcode;
+import io.cartwheel.resp.command.update.UpdateCode;
 import io.cartwheel.resp.protocol.RedisNumbers;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.rdb.Part;
@@ -43,7 +43,7 @@ final class StringType extends ValueType {
   }
 
   @Override
-  public List<Opcode> opcodes() {
+  public List<UpdateCode> opcodes() {
     return Stream.of(
             StringCommands.opcodes(), BitmapCommands.opcodes(), HyperLogLogCommands.opcodes())
         .flatMap(List::stream)

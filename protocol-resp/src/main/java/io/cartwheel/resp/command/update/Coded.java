@@ -2,7 +2,7 @@ package io.cartwheel.resp.command.update;
 
 /**
  * A constant that travels between nodes as a number. The number is never given another meaning, for
- * the same reason as an {@link Opcode}'s.
+ * the same reason as an {@link UpdateCode}'s.
  */
 public interface Coded {
   /** 0 to 255. */

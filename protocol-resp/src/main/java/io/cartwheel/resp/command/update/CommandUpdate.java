@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * An update that a command makes. Its bytes are an {@link Opcode} and the fields that the opcode's
- * reader takes. Immutable. An update that executes another one is an {@link UpdateWrapper}.
+ * An update that a command makes. Its bytes are an {@link UpdateCode} and the fields that the
+ * opcode's reader takes. Immutable. An update that executes another one is an {@link
+ * UpdateWrapper}.
  */
 public interface CommandUpdate extends Update<UpdateResult> {
   default boolean isQuery() {

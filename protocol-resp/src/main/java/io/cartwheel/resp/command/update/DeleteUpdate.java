@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *     delete what that covers (only its dots matter here)
  */
 public record DeleteUpdate(@Nullable VersionVector past) implements ValueUpdate {
-  public static final Opcode OPCODE = new Opcode(2, DeleteUpdate::read);
+  public static final UpdateCode OPCODE = new UpdateCode(2, DeleteUpdate::read);
   public static final DeleteUpdate ALL = new DeleteUpdate(null);
 
   private static final Decision DELETED = new Decision(List.of(Change.DELETE), Reply.ONE);

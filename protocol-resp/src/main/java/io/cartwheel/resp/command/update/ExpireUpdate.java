@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param expiryMillis absolute or relative; may be in the past, even before 1970
  */
 public record ExpireUpdate(int flags, long expiryMillis) implements KeyUpdate {
-  public static final Opcode OPCODE = new Opcode(9, ExpireUpdate::read);
+  public static final UpdateCode OPCODE = new UpdateCode(9, ExpireUpdate::read);
 
   /** Only if there is no expiry. */
   public static final int IF_NONE = 1;

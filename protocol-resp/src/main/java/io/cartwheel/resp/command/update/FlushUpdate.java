@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public record FlushUpdate(long cutoffTime, long futureTime) implements CommandUpdate {
-  public static final Opcode OPCODE =
-      new Opcode(154, in -> new FlushUpdate(in.readLong(), in.readLong()));
+  public static final UpdateCode OPCODE =
+      new UpdateCode(154, in -> new FlushUpdate(in.readLong(), in.readLong()));
 
   /** When a client last wrote one of the values; 0 if there is none. */
   public static long writeTimeOf(Reading key) {

@@ -11,8 +11,8 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record MessageStep(UpdateResult result) implements CommandUpdate {
-  public static final Opcode OPCODE =
-      new Opcode(153, in -> new MessageStep(ResultCodec.INSTANCE.decode(in.readBytes())));
+  public static final UpdateCode OPCODE =
+      new UpdateCode(153, in -> new MessageStep(ResultCodec.INSTANCE.decode(in.readBytes())));
 
   @Override
   public UpdateResult execute(WorkingSet keys) {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** PERSIST: removes the expiry. Answers 1 if there was one, else 0. */
 public record PersistUpdate() implements KeyUpdate {
-  public static final Opcode OPCODE = new Opcode(10, PersistUpdate::read);
+  public static final UpdateCode OPCODE = new UpdateCode(10, PersistUpdate::read);
 
   @Override
   public Outcome decide(@Nullable Sibling current, long nowMillis) {

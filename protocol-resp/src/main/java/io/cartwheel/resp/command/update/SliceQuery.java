@@ -9,8 +9,8 @@ import java.util.List;
 
 /** The step of a transaction that yields a key's versions, and only these ranges of its value. */
 public record SliceQuery(List<ByteRange> ranges) implements CommandUpdate {
-  public static final Opcode OPCODE =
-      new Opcode(152, in -> new SliceQuery(in.readList(ByteRange::read)));
+  public static final UpdateCode OPCODE =
+      new UpdateCode(152, in -> new SliceQuery(in.readList(ByteRange::read)));
 
   @Override
   public UpdateResult execute(WorkingSet keys) {

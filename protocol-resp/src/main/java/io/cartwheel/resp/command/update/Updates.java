@@ -8,19 +8,19 @@ import io.cartwheel.resp.protocol.Reply;
 import java.util.List;
 
 /**
- * Reads updates: a version, an {@link Opcode}, and whatever fields that opcode's reader takes. A
- * version or an opcode that this build does not know, sent by a newer node, becomes an update that
- * changes nothing and answers an error. Safe for use by all threads.
+ * Reads updates: a version, an {@link UpdateCode}, and whatever fields that opcode's reader takes.
+ * A version or an opcode that this build does not know, sent by a newer node, becomes an update
+ * that changes nothing and answers an error. Safe for use by all threads.
  */
-public final class Updates implements Update.Decoder, Opcode.Decoder {
-  private final Opcode[] byCode = new Opcode[256];
+public final class Updates implements Update.Decoder, UpdateCode.Decoder {
+  private final UpdateCode[] byCode = new UpdateCode[256];
 
   /**
    * @param opcodes of all the updates that commands make
    * @throws IllegalArgumentException if two of them have the same code
    */
-  public Updates(List<Opcode> opcodes) {
-    for (Opcode opcode : opcodes) {
+  public Updates(List<UpdateCode> opcodes) {
+    for (UpdateCode opcode : opcodes) {
       if (byCode[opcode.code()] != null) {
         throw new IllegalArgumentException("two updates with the opcode " + opcode.code());
       }
@@ -40,7 +40,7 @@ public final class Updates implements Update.Decoder, Opcode.Decoder {
   private CommandUpdate read(byte[] update) {
     ByteReader in = new ByteReader(update);
     int version = in.readByte();
-    if (version != Opcode.VERSION) {
+    if (version != UpdateCode.VERSION) {
       return refusal(update, "updates of version " + version);
     }
     int code = in.readByte();

@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 
 /** A query that also reports which version of each key it has read. */
 public record VersionedQuery(CommandUpdate update) implements UpdateWrapper {
-  public static final Opcode OPCODE =
-      new Opcode(53, (in, updates) -> new VersionedQuery(updates.decode(in.readBytes())));
+  public static final UpdateCode OPCODE =
+      new UpdateCode(53, (in, updates) -> new VersionedQuery(updates.decode(in.readBytes())));
 
   /** Runs a query, and tells the observer of the versions before {@code done} gets the result. */
   public static void send(

@@ -9,6 +9,6 @@
  *
  * <p>May import {@code protocol}, and the cluster's {@code request} and {@code version}. Start with
  * {@link io.cartwheel.resp.command.update.KeyUpdate} and {@link
- * io.cartwheel.resp.command.update.Opcode}.
+ * io.cartwheel.resp.command.update.UpdateCode}.
  */
 package io.cartwheel.resp.command.update;

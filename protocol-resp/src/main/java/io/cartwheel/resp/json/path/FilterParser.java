@@ -31,13 +31,13 @@ final class FilterParser {
 
   private final PathScanner in;
   private final WorkBudget budget;
-  private final Supplier<List<Selector>> segments;
+  private final Supplier<List<PathSegment>> segments;
   private int nesting;
 
   /**
    * @param segments parses those that come next in the same scanner
    */
-  FilterParser(PathScanner in, WorkBudget budget, Supplier<List<Selector>> segments) {
+  FilterParser(PathScanner in, WorkBudget budget, Supplier<List<PathSegment>> segments) {
     this.in = in;
     this.budget = budget;
     this.segments = segments;

@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 public final class JsonPath {
   private final String text;
   private final boolean isLegacy;
-  private final List<Selector> segments;
+  private final List<PathSegment> segments;
 
-  JsonPath(String text, boolean isLegacy, List<Selector> segments) {
+  JsonPath(String text, boolean isLegacy, List<PathSegment> segments) {
     this.text = text;
     this.isLegacy = isLegacy;
     this.segments = segments;
@@ -35,8 +35,8 @@ public final class JsonPath {
   /** Whether it has only single names and indexes, and so at most one match. */
   public boolean isStatic() {
     return segments.stream()
-        .allMatch(
-            segment -> segment instanceof Selector.Member || segment instanceof Selector.Index);
+        .allMatch(segment ->
+            segment instanceof PathSegment.Member || segment instanceof PathSegment.Index);
   }
 
   /** The path without its last segment; not for the root. */
@@ -46,7 +46,7 @@ public final class JsonPath {
 
   /** The quoted name that its last segment selects, or null; not for the root. */
   public byte @Nullable [] lastName() {
-    return segments.get(segments.size() - 1) instanceof Selector.Member member
+    return segments.get(segments.size() - 1) instanceof PathSegment.Member member
         ? member.name()
         : null;
   }
@@ -68,7 +68,7 @@ public final class JsonPath {
 
   /** Applies the segments from an index on. Depth first, so it keeps no intermediate results. */
   static void walk(
-      List<Selector> segments,
+      List<PathSegment> segments,
       int index,
       JsonValue value,
       JsonValue root,

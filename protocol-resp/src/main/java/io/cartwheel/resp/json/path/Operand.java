@@ -31,7 +31,7 @@ interface Operand {
   }
 
   /** A path from the tested value. */
-  record Relative(List<Selector> segments) implements Operand {
+  record Relative(List<PathSegment> segments) implements Operand {
     @Override
     public boolean anyMatch(JsonValue tested, JsonValue root, Predicate<JsonValue> condition) {
       root.budget().visit();
@@ -44,11 +44,11 @@ interface Operand {
 
   /** A path from the root. It is the same for all tested values, so it is evaluated only once. */
   final class Absolute implements Operand {
-    private final List<Selector> segments;
+    private final List<PathSegment> segments;
     private final List<JsonValue> matches = new ArrayList<>(1);
     private @Nullable JsonValue evaluatedRoot;
 
-    Absolute(List<Selector> segments) {
+    Absolute(List<PathSegment> segments) {
       this.segments = segments;
     }
 

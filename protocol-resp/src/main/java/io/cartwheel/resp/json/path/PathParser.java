@@ -54,8 +54,8 @@ public final class PathParser {
         text, isLegacy, text.equals(".") ? List.of() : new PathParser(text, budget).path(isLegacy));
   }
 
-  private List<Selector> path(boolean isLegacy) {
-    List<Selector> segments = new ArrayList<>();
+  private List<PathSegment> path(boolean isLegacy) {
+    List<PathSegment> segments = new ArrayList<>();
     if (!isLegacy) {
       in.expect("$");
     } else if (in.peek() != '.') {
@@ -68,10 +68,10 @@ public final class PathParser {
     return segments;
   }
 
-  private List<Selector> addSegments(List<Selector> segments) {
+  private List<PathSegment> addSegments(List<PathSegment> segments) {
     while (true) {
       if (in.accept("..")) {
-        segments.add(new Selector.Descent(child()));
+        segments.add(new PathSegment.Descent(child()));
       } else if (in.accept(".") || in.peek() == '[') {
         segments.add(child());
       } else {
@@ -80,33 +80,33 @@ public final class PathParser {
     }
   }
 
-  private Selector child() {
+  private PathSegment child() {
     if (in.accept("[")) {
       return brackets();
     } else if (in.accept("*")) {
-      return Selector.WILDCARD;
+      return PathSegment.WILDCARD;
     }
     String name = in.takeWhile(c -> c > ' ' && DELIMITERS.indexOf(c) < 0);
     if (name.isEmpty()) {
       throw in.error("expected a name, '*' or '['");
     }
-    return new Selector.Member(JsonStrings.quote(name));
+    return new PathSegment.Member(JsonStrings.quote(name));
   }
 
-  private Selector brackets() {
-    List<Selector> selectors = new ArrayList<>();
+  private PathSegment brackets() {
+    List<PathSegment> selectors = new ArrayList<>();
     do {
       selectors.add(selector());
     } while (in.skipSpace().accept(","));
     in.expect("]");
-    return selectors.size() == 1 ? selectors.get(0) : new Selector.Union(selectors);
+    return selectors.size() == 1 ? selectors.get(0) : new PathSegment.Union(selectors);
   }
 
-  private Selector selector() {
+  private PathSegment selector() {
     if (in.skipSpace().isAtString()) {
-      return new Selector.Member(JsonStrings.quote(in.string(false)));
+      return new PathSegment.Member(JsonStrings.quote(in.string(false)));
     } else if (in.accept("*")) {
-      return Selector.WILDCARD;
+      return PathSegment.WILDCARD;
     } else if (in.accept("?")) {
       return filter();
     } else if (in.isAtNumber() || in.peek() == ':') {
@@ -115,10 +115,10 @@ public final class PathParser {
     throw in.error("expected a quoted name, an index, a slice, '*' or '?'");
   }
 
-  private Selector indexOrSlice() {
+  private PathSegment indexOrSlice() {
     long start = integerOr(0);
     if (!in.skipSpace().accept(":")) {
-      return new Selector.Index(start);
+      return new PathSegment.Index(start);
     }
     long end = integerOr(Long.MAX_VALUE);
     boolean hasStep = in.skipSpace().accept(":");
@@ -127,19 +127,19 @@ public final class PathParser {
     if (step < 1) {
       throw in.errorAt(stepPosition, "the step must be positive");
     }
-    return new Selector.Slice(start, end, step);
+    return new PathSegment.Slice(start, end, step);
   }
 
   private long integerOr(long otherwise) {
     return in.skipSpace().isAtNumber() ? in.integer() : otherwise;
   }
 
-  private Selector filter() {
+  private PathSegment filter() {
     if (++openFilters > MAX_NESTED_FILTERS) {
       throw in.error("more than " + MAX_NESTED_FILTERS + " nested filters");
     }
-    Selector filter =
-        new Selector.Filter(
+    PathSegment filter =
+        new PathSegment.Filter(
             new FilterParser(in, budget, () -> addSegments(new ArrayList<>())).condition());
     openFilters--;
     return filter;

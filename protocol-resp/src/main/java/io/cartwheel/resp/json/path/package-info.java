@@ -3,7 +3,7 @@
  * and the legacy paths. Libraries for JSONPath have other dialects, need a tree, and cannot limit
  * their work.
  *
- * <p>{@code PathParser} makes a {@code JsonPath}, which is a list of {@code Selector}s. May import
- * only {@code json}.
+ * <p>{@code PathParser} makes a {@code JsonPath}, which is a list of {@code PathSegment}s. May
+ * import only {@code json}.
  */
 package io.cartwheel.resp.json.path;

@@ -21,7 +21,7 @@ final class Assembler {
   /**
    * Most instructions repeat the names of another. Keys are strings: their collisions are cheap.
    */
-  private final Map<String, List<Name>> sharedNames = new HashMap<>();
+  private final Map<String, List<OperandName>> sharedNames = new HashMap<>();
 
   private int line = 1;
   private int top;
@@ -91,16 +91,16 @@ final class Assembler {
   }
 
   /** Returns its position. */
-  int emit(Opcode opcode, int a, int b, int c, Name... operandNames) {
+  int emit(Opcode opcode, int a, int b, int c, OperandName... operandNames) {
     code.add(
         new Instruction(
             opcode, a, b, c, line, operandNames.length == 0 ? List.of() : shared(operandNames)));
     return code.size() - 1;
   }
 
-  private List<Name> shared(Name[] names) {
+  private List<OperandName> shared(OperandName[] names) {
     StringBuilder key = new StringBuilder();
-    for (Name name : names) {
+    for (OperandName name : names) {
       key.append(name.kind()).append(name.text().length()).append(' ').append(name.text());
     }
     return sharedNames.computeIfAbsent(key.toString(), _ -> List.of(names));

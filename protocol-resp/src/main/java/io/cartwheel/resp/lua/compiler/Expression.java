@@ -12,8 +12,8 @@ sealed interface Expression {
   }
 
   /** What an error message calls its value. */
-  default Name name() {
-    return Name.NONE;
+  default OperandName name() {
+    return OperandName.NONE;
   }
 
   record Constant(Object value) implements Expression {
@@ -33,19 +33,19 @@ sealed interface Expression {
 
   record Local(Variable variable) implements Expression {
     @Override
-    public Name name() {
+    public OperandName name() {
       return variable.name;
     }
   }
 
-  record Upvalue(int index, Name name) implements Expression {}
+  record Upvalue(int index, OperandName name) implements Expression {}
 
-  record Global(Name name, int line) implements Expression {}
+  record Global(OperandName name, int line) implements Expression {}
 
   /** Has one value, and cannot be assigned to. */
   record Parenthesized(Expression inner) implements Expression {
     @Override
-    public Name name() {
+    public OperandName name() {
       return inner.name();
     }
   }
@@ -92,25 +92,25 @@ sealed interface Expression {
     }
 
     @Override
-    public Name name() {
+    public OperandName name() {
       return last().resultName();
     }
   }
 
   sealed interface Step {
-    default Name resultName() {
-      return Name.NONE;
+    default OperandName resultName() {
+      return OperandName.NONE;
     }
   }
 
   /** A binary operator; indexing is one too. */
   record Binary(Opcode opcode, Expression right, int line) implements Step {
     @Override
-    public Name resultName() {
+    public OperandName resultName() {
       if (opcode != Opcode.GET_FIELD) {
-        return Name.NONE;
+        return OperandName.NONE;
       }
-      return new Name(
+      return new OperandName(
           "field", right instanceof Constant key && key.value instanceof String text ? text : "?");
     }
   }

@@ -106,7 +106,7 @@ record ExpressionCompiler(Assembler out) {
         for (Expression operand : operands) {
           push(operand);
         }
-        Name[] names = operands.stream().map(Expression::name).toArray(Name[]::new);
+        OperandName[] names = operands.stream().map(Expression::name).toArray(OperandName[]::new);
         out.at(concatenation.line()).emit(Opcode.CONCATENATE, target, top, operands.size(), names);
       }
       case Chain chain -> chain(chain, target);
@@ -130,7 +130,7 @@ record ExpressionCompiler(Assembler out) {
   private void chain(Chain chain, int target) {
     int base = out.top();
     int value = operand(chain.first());
-    Name name = chain.first().name();
+    OperandName name = chain.first().name();
     for (Step step : chain.steps()) {
       if (step instanceof Binary binary) {
         int right = operand(binary.right());
@@ -158,7 +158,7 @@ record ExpressionCompiler(Assembler out) {
     call(value, callee.name(), (Call) chain.last(), opcode, results);
   }
 
-  private void call(int value, Name name, Call call, Opcode opcode, int results) {
+  private void call(int value, OperandName name, Call call, Opcode opcode, int results) {
     String method = call.method();
     int base = out.reserve(method == null ? 1 : 2);
     if (method == null) {
@@ -171,7 +171,12 @@ record ExpressionCompiler(Assembler out) {
       count += count < 0 ? -1 : 1;
     }
     out.at(call.line())
-        .emit(opcode, base, count, results, method == null ? name : new Name("method", method));
+        .emit(
+            opcode,
+            base,
+            count,
+            results,
+            method == null ? name : new OperandName("method", method));
   }
 
   private void logical(Logical logical) {

@@ -7,11 +7,12 @@ import java.util.List;
  *
  * @param operandNames for error messages, in the order of the source
  */
-public record Instruction(Opcode opcode, int a, int b, int c, int line, List<Name> operandNames) {
+public record Instruction(
+    Opcode opcode, int a, int b, int c, int line, List<OperandName> operandNames) {
   /** As a count of results: all of them, left as pending values. */
   public static final int ALL = ~0;
 
-  public Name operandName(int index) {
-    return index < operandNames.size() ? operandNames.get(index) : Name.NONE;
+  public OperandName operandName(int index) {
+    return index < operandNames.size() ? operandNames.get(index) : OperandName.NONE;
   }
 }

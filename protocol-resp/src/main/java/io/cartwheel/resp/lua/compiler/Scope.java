@@ -66,7 +66,7 @@ final class Scope {
   Expression resolve(String name) {
     Binding binding = bindings.get(name);
     if (binding == null) {
-      return new Expression.Global(new Name("global", name), lexer.previousLine());
+      return new Expression.Global(new OperandName("global", name), lexer.previousLine());
     }
     return binding.owner == this ? new Expression.Local(binding.variable) : capture(binding);
   }
@@ -77,7 +77,8 @@ final class Scope {
     if (upvalue == null) {
       requireAtMost(upvalues.size() + 1, MAX_UPVALUES, "upvalues");
       variable.isCaptured = true;
-      upvalue = new Expression.Upvalue(upvalues.size(), new Name("upvalue", variable.name.text()));
+      upvalue =
+          new Expression.Upvalue(upvalues.size(), new OperandName("upvalue", variable.name.text()));
       upvalues.put(variable, upvalue);
       upvalueSources.add(
           outer == null || outer == binding.owner

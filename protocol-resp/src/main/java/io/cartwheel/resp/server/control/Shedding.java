@@ -1,7 +1,7 @@
 package io.cartwheel.resp.server.control;
 
 import io.cartwheel.cluster.environment.Clock;
-import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.node.admin.RingView;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;
 import java.util.concurrent.TimeUnit;

@@ -1,6 +1,6 @@
 package io.cartwheel.resp.server.dispatch;
 
-import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.node.admin.RingView;
 import io.cartwheel.cluster.request.SingleStep;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.threshold.Thresholds;

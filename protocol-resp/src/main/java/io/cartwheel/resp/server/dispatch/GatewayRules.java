@@ -1,6 +1,6 @@
 package io.cartwheel.resp.server.dispatch;
 
-import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.node.admin.RingView;
 import io.cartwheel.cluster.state.Condition;
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.CommandSpec;
@@ -12,7 +12,10 @@ import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** The commands that a node outside the ring refuses, besides those that its coordinator does. */
+/**
+ * The commands that a gateway, or a node without a lease, refuses, besides those that its
+ * coordinator does.
+ */
 @NullMarked
 final class GatewayRules {
   /** These concern a member's data or its place in the ring. */

@@ -42,8 +42,8 @@ import io.cartwheel.resp.command.strings.SetUpdate;
 import io.cartwheel.resp.command.strings.ValueCondition;
 import io.cartwheel.resp.command.update.DeleteUpdate;
 import io.cartwheel.resp.command.update.ExpireUpdate;
-import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.command.update.PersistUpdate;
+import io.cartwheel.resp.command.update.UpdateCode;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.command.update.Updates;
 import io.cartwheel.resp.command.update.ValueUpdate;
@@ -188,7 +188,7 @@ class UpdatesTest {
             + " 32=ObserveUpdate, 33=MergeUpdate, 34=SetIfUpdate, 35=DeleteIfUpdate,"
             + " 54=SetEachUpdate}",
         codes.toString());
-    List<Opcode> twice = List.of(SetUpdate.OPCODE, SetUpdate.OPCODE);
+    List<UpdateCode> twice = List.of(SetUpdate.OPCODE, SetUpdate.OPCODE);
     assertThrows(IllegalArgumentException.class, () -> new Updates(twice));
   }
 

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.antientropy.PeerSync;
 import io.cartwheel.cluster.handoff.HintsView;
-import io.cartwheel.cluster.node.RingAdmin;
+import io.cartwheel.cluster.node.admin.RingAdmin;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.ConflictPage;
 import io.cartwheel.cluster.ring.Key;

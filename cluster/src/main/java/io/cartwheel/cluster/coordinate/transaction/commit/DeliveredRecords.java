@@ -66,7 +66,7 @@ public final class DeliveredRecords {
       untold.computeIfAbsent(holder, any -> new ArrayList<>()).add(attempt);
     }
     // Other records may be waiting for the memory of a large one.
-    if (!shard.ring().isOutside() || shard.isStopped() || !mayWait) {
+    if (!shard.role().savesPackets() || shard.isStopped() || !mayWait) {
       tell(holders);
     } else if (wait == null) {
       wait = new Wait();

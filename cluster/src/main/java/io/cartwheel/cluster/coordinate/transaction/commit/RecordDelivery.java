@@ -245,7 +245,7 @@ public final class RecordDelivery extends Operation {
     /** A partition's first owner counts its keys, so it gets the rows at once. */
     private boolean mayWait(NodeName to, BulkMessages.Part part) {
       return merges.leaveOut(to)
-          && shard.ring().isOutside()
+          && shard.role().savesPackets()
           && shard.health().isWhole()
           && !shard.ring().owners(part.partition()).committed().getFirst().equals(to);
     }

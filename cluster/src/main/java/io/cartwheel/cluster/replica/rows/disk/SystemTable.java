@@ -23,14 +23,11 @@ import java.util.function.Consumer;
  * This node's copy of the system database on disk: each {@link NamedValue} under its dot (actor and
  * counter, 8 bytes each), and the version vector under the single byte 0.
  */
-public final class SystemTable {
+public final class SystemTable implements SystemStore {
   private static final byte[] VERSION = {0};
 
   private final StorageEngine engine;
   private final Disk disk;
-
-  /** What takes a copy from one version to a later one. */
-  public record Delta(VersionVector version, List<NamedValue> added, List<Dot> removed) {}
 
   public SystemTable(StorageEngine engine, Disk disk) {
     this.engine = engine;
@@ -38,10 +35,9 @@ public final class SystemTable {
   }
 
   /**
-   * The stored copy, as the change from an empty one. Waits for the disk.
-   *
    * @throws StorageException if it is damaged
    */
+  @Override
   public Delta load() {
     VersionVector version = VersionVector.EMPTY;
     List<NamedValue> values = new ArrayList<>();
@@ -62,26 +58,26 @@ public final class SystemTable {
     return new Delta(version, values, List.of());
   }
 
-  /** Whether a copy has ever been stored, even an empty one. Waits for the disk. */
+  @Override
   public boolean exists() {
     return engine.get(NodeStore.SYSTEM, VERSION) != null;
   }
 
-  /** Stores a change atomically, and runs {@code synced} on the loop; never if the disk breaks. */
+  @Override
   public void store(Delta delta, EventLoop loop, Consumer<Delta> synced) {
     disk.onIo(() -> write(delta), loop, synced);
   }
 
   private Delta write(Delta delta) {
     try (WriteBatch batch = engine.newBatch()) {
-      delta.removed.forEach(dot -> batch.delete(NodeStore.SYSTEM, keyOf(dot)));
-      for (NamedValue value : delta.added) {
+      delta.removed().forEach(dot -> batch.delete(NodeStore.SYSTEM, keyOf(dot)));
+      for (NamedValue value : delta.added()) {
         ByteWriter out = new ByteWriter();
         value.write(out);
         batch.put(NodeStore.SYSTEM, keyOf(value.dot()), out.finish());
       }
       ByteWriter out = new ByteWriter();
-      RowCodec.writeVector(out, delta.version);
+      RowCodec.writeVector(out, delta.version());
       batch.put(NodeStore.SYSTEM, VERSION, out.finish());
       engine.write(batch, Durability.SYNCED);
     }

@@ -13,8 +13,8 @@ import io.cartwheel.cluster.coordinate.transaction.commit.RecordDelivery;
 import io.cartwheel.cluster.coordinate.transaction.commit.RecordSender;
 import io.cartwheel.cluster.coordinate.transaction.execute.attempt.AttemptState.Phase;
 import io.cartwheel.cluster.coordinate.transaction.execute.context.Abort;
+import io.cartwheel.cluster.coordinate.transaction.execute.context.BatchMember;
 import io.cartwheel.cluster.coordinate.transaction.execute.context.ExecutorShard;
-import io.cartwheel.cluster.coordinate.transaction.execute.context.Member;
 import io.cartwheel.cluster.coordinate.transaction.execute.prepare.CommitCheck;
 import io.cartwheel.cluster.coordinate.transaction.execute.prepare.EarlyMergeRule;
 import io.cartwheel.cluster.coordinate.transaction.execute.prepare.RecordStorage;
@@ -47,7 +47,7 @@ final class AttemptCommit implements RecordSender.Listener, RecordDelivery.Liste
   private final ExecutorShard executor;
   private final RequestShard shard;
   private final Attempt attempt;
-  private final List<Member<?>> members;
+  private final List<BatchMember<?>> members;
   private final Workspace workspace;
   private final AttemptListener listener;
 
@@ -161,7 +161,7 @@ final class AttemptCommit implements RecordSender.Listener, RecordDelivery.Liste
   }
 
   private boolean hasHotKey() {
-    return shard.ring().isOutside()
+    return shard.role().savesPackets()
         && executor
             .contention()
             .onCommit(members.getFirst().request().keys(), shard.time().machineNanos());
@@ -241,7 +241,7 @@ final class AttemptCommit implements RecordSender.Listener, RecordDelivery.Liste
     if (!state.plan.isShared()) {
       return;
     }
-    for (Member<?> member : members) {
+    for (BatchMember<?> member : members) {
       if (member.request().keys().stream()
           .noneMatch(key -> isAwaited.test(workspace.entryOf(key).replicas().partition()))) {
         member.succeed(shard, owners);
@@ -289,7 +289,7 @@ final class AttemptCommit implements RecordSender.Listener, RecordDelivery.Liste
     }
     shard.metrics().transactions.inDoubt.inc(finding == Finding.UNKNOWN ? 1 : 0);
     int needed = CommitCheck.quorumOf(workspace.lockedKeys().get(0).replicas(), members).size();
-    for (Member<?> member : members) {
+    for (BatchMember<?> member : members) {
       if (member.isAnswered()) {
         continue;
       }

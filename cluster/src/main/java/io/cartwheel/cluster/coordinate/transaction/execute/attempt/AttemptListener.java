@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.coordinate.transaction.execute.attempt;
 
 import io.cartwheel.cluster.coordinate.transaction.execute.context.Abort;
-import io.cartwheel.cluster.coordinate.transaction.execute.context.Member;
+import io.cartwheel.cluster.coordinate.transaction.execute.context.BatchMember;
 import io.cartwheel.cluster.request.Caller;
 import io.cartwheel.cluster.ring.Key;
 import java.util.List;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public interface AttemptListener {
   /** Adds to the batch, and returns, the queued transactions that declare only these keys. */
-  List<Member<?>> admitLatecomers(Set<Key> loaded);
+  List<BatchMember<?>> admitLatecomers(Set<Key> loaded);
 
   /** The round that locks and loads the declared keys has ended, whether or not it has got them. */
   void onLoaded();
@@ -23,14 +23,14 @@ public interface AttemptListener {
    * Takes the members that cannot run without these keys out of the batch, and returns them. Only a
    * shared batch leaves keys behind.
    */
-  default List<Member<?>> dismiss(Predicate<Key> isLeftBehind) {
+  default List<BatchMember<?>> dismiss(Predicate<Key> isLeftBehind) {
     return List.of();
   }
 
   /**
    * @param running the member whose run it ended; null if none was running
    */
-  void onAborted(Abort why, @Nullable Member<?> running);
+  void onAborted(Abort why, @Nullable BatchMember<?> running);
 
   /**
    * The attempt has spent the last so many nanoseconds at a lock, or in a script. A shared batch
@@ -46,5 +46,5 @@ public interface AttemptListener {
   /**
    * Follows {@link #onDecided} if the attempt was in doubt, and turns out not to have committed.
    */
-  void runAgain(Member<?> member);
+  void runAgain(BatchMember<?> member);
 }

@@ -1,6 +1,6 @@
 package io.cartwheel.cluster.coordinate.transaction.execute.attempt;
 
-import io.cartwheel.cluster.coordinate.transaction.execute.context.Member;
+import io.cartwheel.cluster.coordinate.transaction.execute.context.BatchMember;
 import io.cartwheel.cluster.message.Attempt;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record AttemptPlan(
-    List<Member<?>> members,
+    List<BatchMember<?>> members,
     long age,
     Set<NodeName> suspects,
     boolean isOptimistic,

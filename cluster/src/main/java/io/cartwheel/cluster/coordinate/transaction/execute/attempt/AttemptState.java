@@ -3,9 +3,9 @@ package io.cartwheel.cluster.coordinate.transaction.execute.attempt;
 import io.cartwheel.cluster.coordinate.transaction.commit.CommitRecord;
 import io.cartwheel.cluster.coordinate.transaction.commit.RecordDelivery;
 import io.cartwheel.cluster.coordinate.transaction.commit.WitnessMerges;
+import io.cartwheel.cluster.coordinate.transaction.execute.context.BatchMember;
 import io.cartwheel.cluster.coordinate.transaction.execute.context.ExecutorMemory;
 import io.cartwheel.cluster.coordinate.transaction.execute.context.ExecutorShard;
-import io.cartwheel.cluster.coordinate.transaction.execute.context.Member;
 import io.cartwheel.cluster.environment.Invariants;
 import io.cartwheel.cluster.message.Attempt;
 import io.cartwheel.cluster.request.Publication;
@@ -67,7 +67,7 @@ final class AttemptState {
   final Attempt attempt;
 
   /** The plan's members with the latecomers, and without those that were dismissed. */
-  final List<Member<?>> members;
+  final List<BatchMember<?>> members;
 
   final WitnessMerges merges;
 

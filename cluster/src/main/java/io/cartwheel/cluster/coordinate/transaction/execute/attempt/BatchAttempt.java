@@ -4,9 +4,9 @@ import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.transaction.execute.attempt.AttemptState.Phase;
 import io.cartwheel.cluster.coordinate.transaction.execute.context.Abort;
+import io.cartwheel.cluster.coordinate.transaction.execute.context.BatchMember;
 import io.cartwheel.cluster.coordinate.transaction.execute.context.ExecutorMemory;
 import io.cartwheel.cluster.coordinate.transaction.execute.context.ExecutorShard;
-import io.cartwheel.cluster.coordinate.transaction.execute.context.Member;
 import io.cartwheel.cluster.coordinate.transaction.execute.context.Turns;
 import io.cartwheel.cluster.coordinate.transaction.execute.load.LockScope;
 import io.cartwheel.cluster.coordinate.transaction.execute.load.WorkspaceLoader;
@@ -44,7 +44,7 @@ public final class BatchAttempt implements Run.Host {
 
   private final ExecutorShard executor;
   private final RequestShard shard;
-  private final List<Member<?>> members;
+  private final List<BatchMember<?>> members;
   private final AttemptListener listener;
   private final AttemptState state;
   private final KeySources sources;
@@ -74,7 +74,7 @@ public final class BatchAttempt implements Run.Host {
     this.executor = executor;
     this.shard = executor.shard();
     this.listener = listener;
-    List<NodeName> peers = WitnessChoice.of(shard.ring(), plan.members().get(0).request().keys());
+    List<NodeName> peers = WitnessChoice.of(shard, plan.members().get(0).request().keys());
     Attempt attempt =
         executor
             .strict()
@@ -105,7 +105,7 @@ public final class BatchAttempt implements Run.Host {
   public void start() {
     executor.active().put(state.attempt.id(), this::onWound);
     int count = plan.contended().size();
-    for (Member<?> member : members) {
+    for (BatchMember<?> member : members) {
       count += member.request().keys().size();
     }
     Set<Key> declared = new LinkedHashSet<>();
@@ -125,7 +125,7 @@ public final class BatchAttempt implements Run.Host {
   /** The keys that were left behind are unlocked with the commit, like keys that are only read. */
   private void dismissLeftBehind() {
     if (workspace.aborted() == null) {
-      members.removeAll(listener.dismiss(key -> workspace.entryOf(key).isLeftBehind()));
+      members.removeAll(listener.dismiss(key -> workspace.entryOf(key).lock().isLeftBehind()));
     }
     if (members.isEmpty()) {
       splitIfShared();
@@ -175,7 +175,7 @@ public final class BatchAttempt implements Run.Host {
   private void declare(Set<Key> declared) {
     declared.addAll(plan.contended());
     workspace.declare(plan.contended(), ValueNeed.UNKNOWN);
-    for (Member<?> member : members) {
+    for (BatchMember<?> member : members) {
       declared.addAll(member.request().keys());
       workspace.declare(member.request().keys(), member.request().values());
     }

@@ -6,9 +6,9 @@ import io.cartwheel.cluster.coordinate.read.bulk.Need;
 import io.cartwheel.cluster.coordinate.read.bulk.Outcome;
 import io.cartwheel.cluster.coordinate.read.bulk.Outcome.Found;
 import io.cartwheel.cluster.coordinate.transaction.execute.context.Abort;
+import io.cartwheel.cluster.coordinate.transaction.execute.context.BatchMember;
 import io.cartwheel.cluster.coordinate.transaction.execute.context.ExecutorMemory;
 import io.cartwheel.cluster.coordinate.transaction.execute.context.ExecutorShard;
-import io.cartwheel.cluster.coordinate.transaction.execute.context.Member;
 import io.cartwheel.cluster.coordinate.transaction.execute.context.Turns;
 import io.cartwheel.cluster.coordinate.transaction.execute.run.CommandRunner;
 import io.cartwheel.cluster.coordinate.transaction.execute.run.Run;
@@ -59,7 +59,7 @@ public final class UnlockedAttempt extends Operation implements Run.Host {
   }
 
   private final ExecutorShard executor;
-  private final Member<?> member;
+  private final BatchMember<?> member;
   private final Listener listener;
   private final ExecutorMemory.Account memory;
   private final Workspace workspace;
@@ -68,7 +68,7 @@ public final class UnlockedAttempt extends Operation implements Run.Host {
   private @Nullable Why why;
   private @Nullable Key culprit;
 
-  public UnlockedAttempt(ExecutorShard executor, Member<?> member, Listener listener) {
+  public UnlockedAttempt(ExecutorShard executor, BatchMember<?> member, Listener listener) {
     super(executor.shard());
     this.executor = executor;
     this.member = member;

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
  * This node's keys as its executors read them, without waiting for a loop. Safe for use by all
  * threads.
  *
- * @param shards in order of their indices
+ * @param shards in order of their indices; empty at a gateway, which owns no key
  */
-public record OwnReplica(List<Part> shards) {
+public record OwnReplica(List<Part> shards, Pack.Limits packing) {
   public record Part(KeyLocks locks, OptimisticReads reads) {}
 
   /** As {@link OptimisticReads#peek}; null also if another attempt is about to change the key. */
@@ -28,10 +28,6 @@ public record OwnReplica(List<Part> shards) {
     return lock == null || lock.holder().id().equals(reader.id())
         ? shard.reads.peek(Key.of(key.entry()))
         : null;
-  }
-
-  public Pack.Limits packing() {
-    return shards.get(0).reads.packing();
   }
 
   /** Null unless the attempt has opened the key here, and it has elements. */

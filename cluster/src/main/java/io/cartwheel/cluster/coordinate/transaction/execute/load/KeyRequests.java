@@ -334,7 +334,7 @@ final class KeyRequests {
     void take(Message.Reply reply) {
       Granted granted;
       if (reply instanceof GrantedAndAwaited awaited) {
-        entry.onAwaitedAt(target, awaited.sinceMicros());
+        entry.lock().onAwaitedAt(target, entry.coordinator(), awaited.sinceMicros());
         granted = awaited.granted();
       } else {
         granted = (Granted) reply;

@@ -146,7 +146,7 @@ final class LockRound extends Operation {
       }
       isComplete &= peer.inFlight == 0 && peer.waiting.isEmpty();
     }
-    if (isComplete && early.stream().anyMatch(one -> !one.item.key.isLeftBehind())) {
+    if (isComplete && early.stream().anyMatch(one -> !one.item.key.lock().isLeftBehind())) {
       giveUp();
     }
     if (!isEnded() && (isComplete || workspace.aborted() != null)) {
@@ -163,12 +163,12 @@ final class LockRound extends Operation {
 
   /** Returns whether the round goes on without the key, which is locked or differs. */
   private boolean tryLeaveBehind(WorkspaceKey key) {
-    if (isFetching && scope.isShared() && !key.isLeftBehind()) {
-      key.leaveBehind();
+    if (isFetching && scope.isShared() && !key.lock().isLeftBehind()) {
+      key.lock().leaveBehind();
       shard.metrics().transactions.lockedKeysLeft.inc();
       scope.sources().executor().contention().onLeftBehind(key.key(), shard.time().machineNanos());
     }
-    return key.isLeftBehind();
+    return key.lock().isLeftBehind();
   }
 
   /** A node that pauses must not hold up the keys that it does not own. */
@@ -180,8 +180,8 @@ final class LockRound extends Operation {
     }
     peers.keySet().removeAll(late);
     for (Item item : fetchItems) {
-      if (late.contains(item.node) && !item.key.isLeftBehind()) {
-        item.key.leaveBehind();
+      if (late.contains(item.node) && !item.key.lock().isLeftBehind()) {
+        item.key.lock().leaveBehind();
         shard.metrics().transactions.lateKeysLeft.inc();
       }
     }
@@ -333,7 +333,9 @@ final class LockRound extends Operation {
       switch (result.status()) {
         case HELD -> onDigest(item, result.digest());
         case AWAITED -> {
-          item.key.onAwaitedAt(item.node, result.awaitedSinceMicros());
+          item.key
+              .lock()
+              .onAwaitedAt(item.node, item.key.coordinator(), result.awaitedSinceMicros());
           onDigest(item, result.digest());
         }
         case WAITING -> onWaiting(item);
@@ -346,7 +348,7 @@ final class LockRound extends Operation {
       onResult(item, fetched.result());
       if (fetches(item)
           && workspace.aborted() == null
-          && !item.key.isLeftBehind()
+          && !item.key.lock().isLeftBehind()
           && !workspace.onContent(item.key, fetched.content())
           && !tryLeaveBehind(item.key)) {
         workspace.abort(Abort.stale(item.key.key()));
@@ -386,7 +388,7 @@ final class LockRound extends Operation {
     }
 
     private void onDigest(Item item, long digest) {
-      if (item.key.isLeftBehind()) {
+      if (item.key.lock().isLeftBehind()) {
         return;
       }
       if (!item.key.hasDigest() && isFetching && item.role == Role.REPLICA) {

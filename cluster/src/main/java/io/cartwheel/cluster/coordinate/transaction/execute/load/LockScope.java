@@ -38,8 +38,8 @@ public record LockScope(
 
   /** Before a request for the key's lock leaves. */
   void onAsking(WorkspaceKey key) {
-    if (!key.mayBeLocked()) {
-      key.onLockAsked();
+    if (!key.lock().mayBeLocked()) {
+      key.lock().onAsked();
       asked.add(key.replicas(), key.coordinator(), key.replicas().policy().write(0));
     }
   }

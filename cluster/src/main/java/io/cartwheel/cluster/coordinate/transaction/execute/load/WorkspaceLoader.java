@@ -157,7 +157,9 @@ public final class WorkspaceLoader {
     Runnable onLocked =
         () -> {
           if (workspace.aborted() == null) {
-            keys.stream().filter(key -> !key.isLeftBehind()).forEach(workspace::onLockedEverywhere);
+            keys.stream()
+                .filter(key -> !key.lock().isLeftBehind())
+                .forEach(workspace::onLockedEverywhere);
           }
           then.run();
         };
@@ -173,7 +175,7 @@ public final class WorkspaceLoader {
   private void requestLeftOut(List<WorkspaceKey> keys, Runnable then) {
     boolean areLoaded = true;
     for (WorkspaceKey key : keys) {
-      areLoaded &= key.isLeftBehind() || workspace.require(key);
+      areLoaded &= key.lock().isLeftBehind() || workspace.require(key);
     }
     if (areLoaded) {
       then.run();

@@ -6,7 +6,7 @@ import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.ReachableQuorum;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.transaction.execute.context.Abort;
-import io.cartwheel.cluster.coordinate.transaction.execute.context.Member;
+import io.cartwheel.cluster.coordinate.transaction.execute.context.BatchMember;
 import io.cartwheel.cluster.coordinate.transaction.execute.workspace.KeySources;
 import io.cartwheel.cluster.coordinate.transaction.execute.workspace.WorkspaceKey;
 import io.cartwheel.cluster.message.Attempt;
@@ -26,14 +26,14 @@ public final class CommitCheck {
   private CommitCheck() {}
 
   /**
-   * Runs the task on the shard's loop once {@link Member#isAbandoned} is up to date for all these
-   * members: at once, unless the node has just woken from a pause.
+   * Runs the task on the shard's loop once {@link BatchMember#isAbandoned} is up to date for all
+   * these members: at once, unless the node has just woken from a pause.
    */
-  public static void awaitCallers(RequestShard shard, List<Member<?>> members, Runnable task) {
+  public static void awaitCallers(RequestShard shard, List<BatchMember<?>> members, Runnable task) {
     for (int i = 0; i < members.size(); i++) {
       Caller caller = members.get(i).request().caller();
       if (!caller.isUpToDate()) {
-        List<Member<?>> rest = members.subList(i + 1, members.size());
+        List<BatchMember<?>> rest = members.subList(i + 1, members.size());
         caller.whenUpToDate(() -> shard.loop().execute(() -> awaitCallers(shard, rest, task)));
         return;
       }
@@ -41,8 +41,8 @@ public final class CommitCheck {
     task.run();
   }
 
-  public static boolean isAnyAbandoned(List<Member<?>> members) {
-    for (Member<?> member : members) {
+  public static boolean isAnyAbandoned(List<BatchMember<?>> members) {
+    for (BatchMember<?> member : members) {
       if (member.isAbandoned()) {
         return true;
       }
@@ -51,9 +51,9 @@ public final class CommitCheck {
   }
 
   /** The strictest write quorum that a member asks for. */
-  public static Quorum quorumOf(KeyReplicas key, List<Member<?>> members) {
+  public static Quorum quorumOf(KeyReplicas key, List<BatchMember<?>> members) {
     Quorum w = key.policy().write(1);
-    for (Member<?> member : members) {
+    for (BatchMember<?> member : members) {
       w = w.and(key.policy().write(member.request().w()));
     }
     return w;
@@ -100,7 +100,7 @@ public final class CommitCheck {
     return shard.ring().lease().isMissing()
         || (reachable == 0 && !attempt.witnesses().contains(shard.self()))
         || (reachable < WitnessChoice.WITNESSES
-            && reachable < reachablePeers(shard, WitnessChoice.of(shard.ring())));
+            && reachable < reachablePeers(shard, WitnessChoice.of(shard)));
   }
 
   private static int reachablePeers(RequestShard shard, List<NodeName> nodes) {

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.coordinate.transaction.execute.prepare;
 
+import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;
@@ -32,29 +33,29 @@ public final class WitnessChoice {
    * The peers with the lowest penalties. Among equals, those that follow this node in a preference
    * list come first, which spreads the records over all members.
    */
-  static List<NodeName> of(Ring ring) {
-    List<NodeName> all = ring.owners(0).preferenceList();
-    int own =
-        ring.isOutside()
-            ? Math.floorMod(ring.self().hashCode(), all.size())
-            : all.indexOf(ring.self());
-    return following(ring, all, own);
+  static List<NodeName> of(RequestShard shard) {
+    List<NodeName> all = shard.ring().owners(0).preferenceList();
+    return following(shard, all, shard.role().witnessOrigin(all, shard.self()));
   }
 
   /**
    * The same, but the owners of a transactional first key come first: they merge their rows from
    * the record.
    */
-  public static List<NodeName> of(Ring ring, List<Key> keys) {
+  public static List<NodeName> of(RequestShard shard, List<Key> keys) {
+    Ring ring = shard.ring();
     if (keys.isEmpty() || !ring.keyspaces().of(keys.get(0)).consistency().isTransactional()) {
-      return of(ring);
+      return of(shard);
     }
     List<NodeName> all = ring.ownersOf(keys.get(0)).preferenceList();
     // The list leaves out future owners, which may be the only peers that can be reached.
-    return ring.ownersOf(keys.get(0)).isSettled() ? following(ring, all, all.size() - 1) : of(ring);
+    return ring.ownersOf(keys.get(0)).isSettled()
+        ? following(shard, all, all.size() - 1)
+        : of(shard);
   }
 
-  private static List<NodeName> following(Ring ring, List<NodeName> all, int own) {
+  private static List<NodeName> following(RequestShard shard, List<NodeName> all, int own) {
+    Ring ring = shard.ring();
     List<NodeName> chosen = new ArrayList<>(WITNESSES);
     while (chosen.size() < WITNESSES) {
       NodeName best = null;
@@ -72,8 +73,7 @@ public final class WitnessChoice {
       }
       chosen.add(best);
     }
-    // Without witnesses the executor keeps the record itself, which a gateway would lose.
-    return chosen.isEmpty() && ring.isOutside() ? List.of(all.get(own)) : chosen;
+    return chosen.isEmpty() ? shard.role().lastResort(all.get(Math.max(0, own))) : chosen;
   }
 
   /**

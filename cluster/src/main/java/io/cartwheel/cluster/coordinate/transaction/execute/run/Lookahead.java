@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.coordinate.transaction.execute.run;
 
+import io.cartwheel.cluster.coordinate.transaction.execute.context.BatchMember;
 import io.cartwheel.cluster.coordinate.transaction.execute.context.ExecutorShard;
-import io.cartwheel.cluster.coordinate.transaction.execute.context.Member;
 import io.cartwheel.cluster.coordinate.transaction.execute.context.Turns;
 import io.cartwheel.cluster.coordinate.transaction.execute.load.WorkspaceLoader;
 import io.cartwheel.cluster.coordinate.transaction.execute.workspace.Workspace;
@@ -31,7 +31,7 @@ public final class Lookahead {
   /** Enough for a row, and then for several descents of the index. */
   private static final int MAX_FETCHES = 12;
 
-  private final List<Member<?>> members;
+  private final List<BatchMember<?>> members;
   private final Workspace workspace;
   private final CommandRunner runner;
   private final WorkspaceLoader loader;
@@ -47,7 +47,7 @@ public final class Lookahead {
 
   public Lookahead(
       ExecutorShard executor,
-      List<Member<?>> members,
+      List<BatchMember<?>> members,
       Workspace workspace,
       CommandRunner runner,
       WorkspaceLoader loader) {

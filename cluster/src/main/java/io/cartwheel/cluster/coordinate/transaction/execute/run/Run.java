@@ -6,8 +6,8 @@ import io.cartwheel.cluster.collection.RemoteKey;
 import io.cartwheel.cluster.collection.StepTooLarge;
 import io.cartwheel.cluster.collection.tree.CacheMiss;
 import io.cartwheel.cluster.coordinate.transaction.execute.context.Abort;
+import io.cartwheel.cluster.coordinate.transaction.execute.context.BatchMember;
 import io.cartwheel.cluster.coordinate.transaction.execute.context.ExecutorShard;
-import io.cartwheel.cluster.coordinate.transaction.execute.context.Member;
 import io.cartwheel.cluster.coordinate.transaction.execute.context.Turns;
 import io.cartwheel.cluster.coordinate.transaction.execute.workspace.Workspace;
 import io.cartwheel.cluster.environment.EventLoop;
@@ -67,7 +67,7 @@ public final class Run<R> implements TransactionRun<R> {
   private final ExecutorShard executor;
   private final Workspace workspace;
   private final CommandRunner runner;
-  private final Member<R> member;
+  private final BatchMember<R> member;
   private final Host host;
   private final RequestId id;
   private final long changesBefore;
@@ -88,7 +88,7 @@ public final class Run<R> implements TransactionRun<R> {
       ExecutorShard executor,
       Workspace workspace,
       CommandRunner runner,
-      Member<R> member,
+      BatchMember<R> member,
       Host host) {
     this.executor = executor;
     this.workspace = workspace;

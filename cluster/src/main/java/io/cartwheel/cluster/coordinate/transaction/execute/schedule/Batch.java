@@ -9,9 +9,9 @@ import io.cartwheel.cluster.coordinate.transaction.execute.attempt.AttemptListen
 import io.cartwheel.cluster.coordinate.transaction.execute.attempt.AttemptPlan;
 import io.cartwheel.cluster.coordinate.transaction.execute.attempt.BatchAttempt;
 import io.cartwheel.cluster.coordinate.transaction.execute.context.Abort;
+import io.cartwheel.cluster.coordinate.transaction.execute.context.BatchMember;
 import io.cartwheel.cluster.coordinate.transaction.execute.context.ExecutorMemory;
 import io.cartwheel.cluster.coordinate.transaction.execute.context.ExecutorShard;
-import io.cartwheel.cluster.coordinate.transaction.execute.context.Member;
 import io.cartwheel.cluster.request.Caller;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.ring.Key;
@@ -53,28 +53,28 @@ final class Batch extends Operation implements AttemptListener {
   /** The scheduler. */
   interface Listener {
     /** Takes waiting transactions in their order, while they declare only these keys. */
-    List<Member<?>> takeWaiting(int batchSize, Set<Key> loaded);
+    List<BatchMember<?>> takeWaiting(int batchSize, Set<Key> loaded);
 
     /**
      * @param deferred members that are to run in a later batch
      * @param faultNanos since when attempts have failed, by the machine's clock; or {@link
      *     #NO_FAULT}
      */
-    void onEnded(List<Member<?>> deferred, long faultNanos);
+    void onEnded(List<BatchMember<?>> deferred, long faultNanos);
 
     /** The member has left the batch, because it needs a key that is blocked or lacks owners. */
-    void onBlocked(Member<?> member, Key key);
+    void onBlocked(BatchMember<?> member, Key key);
 
     /** The transactions that wait for the batch to end. */
-    List<Member<?>> waiting();
+    List<BatchMember<?>> waiting();
 
     /** As {@link AttemptListener#runAgain}. */
-    void runAgain(Member<?> member);
+    void runAgain(BatchMember<?> member);
   }
 
   private final ExecutorShard executor;
-  private final List<Member<?>> members;
-  private final List<Member<?>> deferred = new ArrayList<>(0);
+  private final List<BatchMember<?>> members;
+  private final List<BatchMember<?>> deferred = new ArrayList<>(0);
   private final Set<NodeName> suspects = new TreeSet<>();
   private final Listener listener;
   private final long age;
@@ -91,7 +91,7 @@ final class Batch extends Operation implements AttemptListener {
   /**
    * @param faultNanos as the batch before it has ended, for which its members have waited
    */
-  Batch(ExecutorShard executor, List<Member<?>> members, long faultNanos, Listener listener) {
+  Batch(ExecutorShard executor, List<BatchMember<?>> members, long faultNanos, Listener listener) {
     this(executor, members, faultNanos, listener, executor.shard().hybrid().tick());
   }
 
@@ -100,7 +100,7 @@ final class Batch extends Operation implements AttemptListener {
    */
   Batch(
       ExecutorShard executor,
-      List<Member<?>> members,
+      List<BatchMember<?>> members,
       long faultNanos,
       Listener listener,
       long age) {
@@ -116,12 +116,12 @@ final class Batch extends Operation implements AttemptListener {
 
   /** Makes the next attempt, without the members whose clients have given up. */
   void start() {
-    for (Member<?> member : members) {
+    for (BatchMember<?> member : members) {
       if (member.isAbandoned()) {
         member.fail(shard, new Failure.Abandoned());
       }
     }
-    members.removeIf(Member::isAnswered);
+    members.removeIf(BatchMember::isAnswered);
     if (members.isEmpty()) {
       end();
       listener.onEnded(deferred, faultNanos);
@@ -169,11 +169,11 @@ final class Batch extends Operation implements AttemptListener {
    * can cost the others an attempt, so a stream of such members would starve them.
    */
   @Override
-  public List<Member<?>> admitLatecomers(Set<Key> loaded) {
+  public List<BatchMember<?>> admitLatecomers(Set<Key> loaded) {
     if (optimisticAttempts <= 0 || members.size() < admitted) {
       return List.of();
     }
-    List<Member<?>> latecomers = listener.takeWaiting(members.size(), loaded);
+    List<BatchMember<?>> latecomers = listener.takeWaiting(members.size(), loaded);
     members.addAll(latecomers);
     admitted += latecomers.size();
     return latecomers;
@@ -205,13 +205,13 @@ final class Batch extends Operation implements AttemptListener {
   }
 
   @Override
-  public void runAgain(Member<?> member) {
+  public void runAgain(BatchMember<?> member) {
     listener.runAgain(member);
   }
 
   @Override
-  public void onAborted(Abort why, @Nullable Member<?> running) {
-    members.removeIf(Member::isAnswered);
+  public void onAborted(Abort why, @Nullable BatchMember<?> running) {
+    members.removeIf(BatchMember::isAnswered);
     switch (why.cause()) {
       case FAULT -> onFault(why, running);
       case LOCKED -> {
@@ -231,7 +231,7 @@ final class Batch extends Operation implements AttemptListener {
         onConflict();
       }
     }
-    members.removeIf(Member::isAnswered);
+    members.removeIf(BatchMember::isAnswered);
     if (members.isEmpty()) {
       end();
       listener.onEnded(deferred, faultNanos);
@@ -268,14 +268,14 @@ final class Batch extends Operation implements AttemptListener {
    * An undeclared key may only have been read ahead, by any member. So the running member is known
    * to need it only after an attempt without read-ahead.
    */
-  private void onBlocked(Key key, @Nullable Member<?> running) {
+  private void onBlocked(Key key, @Nullable BatchMember<?> running) {
     contended.clear();
     faultNanos = NO_FAULT;
-    boolean isNeeded = members.stream().noneMatch(Member::readsAhead);
+    boolean isNeeded = members.stream().noneMatch(BatchMember::readsAhead);
     if (running != null) {
-      members.forEach(Member::stopReadingAhead);
+      members.forEach(BatchMember::stopReadingAhead);
     }
-    for (Member<?> member : List.copyOf(members)) {
+    for (BatchMember<?> member : List.copyOf(members)) {
       if (member.request().keys().contains(key) || (isNeeded && member.equals(running))) {
         members.remove(member);
         listener.onBlocked(member, key);
@@ -308,7 +308,7 @@ final class Batch extends Operation implements AttemptListener {
     members.forEach(member -> executor.contention().onConflict(member.request().keys(), now));
   }
 
-  private void onFault(Abort why, @Nullable Member<?> running) {
+  private void onFault(Abort why, @Nullable BatchMember<?> running) {
     optimisticAttempts = 0;
     contended.clear();
     shard.metrics().transactions.faults.inc();
@@ -331,7 +331,7 @@ final class Batch extends Operation implements AttemptListener {
     int timeouts = lacksQuorum(key) ? PATIENCE : QUORUM_PATIENCE;
     if (timeouts == PATIENCE) {
       // The key may only have been read ahead.
-      members.forEach(Member::stopReadingAhead);
+      members.forEach(BatchMember::stopReadingAhead);
     }
     failConcerned(
         why,
@@ -359,8 +359,9 @@ final class Batch extends Operation implements AttemptListener {
   }
 
   /** The members that do not use the key which has failed go on without those that do. */
-  private void failConcerned(Abort why, @Nullable Member<?> running, Predicate<Member<?>> isOver) {
-    for (Member<?> member : members) {
+  private void failConcerned(
+      Abort why, @Nullable BatchMember<?> running, Predicate<BatchMember<?>> isOver) {
+    for (BatchMember<?> member : members) {
       boolean isConcerned =
           why.key() == null
               || member.equals(running)
@@ -381,7 +382,7 @@ final class Batch extends Operation implements AttemptListener {
   }
 
   private void deferFrom(int index) {
-    List<Member<?>> rest = members.subList(Math.min(index, members.size()), members.size());
+    List<BatchMember<?>> rest = members.subList(Math.min(index, members.size()), members.size());
     deferred.addAll(0, rest);
     rest.clear();
     contended.clear();

@@ -52,7 +52,7 @@ final class BatchPacing {
   /** A batch is about to ask for its locks; returns what it runs when that round has ended. */
   Runnable beginRound() {
     long own = ++round;
-    isInRound = shard.ring().isOutside() && shard.health().isWhole();
+    isInRound = shard.role().savesPackets() && shard.health().isWhole();
     begunNanos = shard.time().machineNanos();
     return () -> {
       if (own == round) {

@@ -1,8 +1,8 @@
 package io.cartwheel.cluster.coordinate.transaction.execute.schedule;
 
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.coordinate.transaction.execute.context.BatchMember;
 import io.cartwheel.cluster.coordinate.transaction.execute.context.ExecutorShard;
-import io.cartwheel.cluster.coordinate.transaction.execute.context.Member;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.request.Caller;
 import io.cartwheel.cluster.request.Failure;
@@ -38,7 +38,7 @@ public final class BatchScheduler {
   /** The batches that follow each other on some keys, on one shard. */
   private final class Lane implements Batch.Listener {
     private final ExecutorShard executor;
-    private final ArrayDeque<Member<?>> waiting = new ArrayDeque<>();
+    private final ArrayDeque<BatchMember<?>> waiting = new ArrayDeque<>();
     private List<Key> keys;
 
     /** Whether the present batch is the rest of one that was split. */
@@ -57,12 +57,12 @@ public final class BatchScheduler {
     }
 
     @Override
-    public List<Member<?>> takeWaiting(int batchSize, Set<Key> loaded) {
+    public List<BatchMember<?>> takeWaiting(int batchSize, Set<Key> loaded) {
       return takeLatecomers(this, maxMembers().value() - batchSize, loaded);
     }
 
     @Override
-    public void onEnded(List<Member<?>> deferred, long faultNanos) {
+    public void onEnded(List<BatchMember<?>> deferred, long faultNanos) {
       if (reservation != null) {
         reservation.returnAge();
       }
@@ -70,19 +70,19 @@ public final class BatchScheduler {
     }
 
     @Override
-    public void onBlocked(Member<?> member, Key key) {
+    public void onBlocked(BatchMember<?> member, Key key) {
       parked.park(executor.shard(), member, key);
     }
 
     @Override
-    public List<Member<?>> waiting() {
+    public List<BatchMember<?>> waiting() {
       synchronized (BatchScheduler.this) {
         return List.copyOf(waiting);
       }
     }
 
     @Override
-    public void runAgain(Member<?> member) {
+    public void runAgain(BatchMember<?> member) {
       resume(member);
     }
   }
@@ -121,7 +121,7 @@ public final class BatchScheduler {
   /** Runs a transaction; the node has a partition table. */
   public <R> void submit(TransactionRequest<R> request, Consumer<Result<R>> done) {
     RequestShard any = shards.get(0).shard();
-    Member<R> member = new Member<>(request, done, any.time().exactMachineNanos());
+    BatchMember<R> member = new BatchMember<>(request, done, any.time().exactMachineNanos());
     if (request.isLikelyReadOnly() && tryWithoutLocks(member)) {
       return;
     }
@@ -143,14 +143,14 @@ public final class BatchScheduler {
   }
 
   /** The batch under way on a reserved key may be waiting for this very transaction. */
-  private boolean tryRunReserved(Member<?> member) {
+  private boolean tryRunReserved(BatchMember<?> member) {
     ClientReservation reservation = reservations.get(member.request().caller());
     if (reservation == null || !reservation.tryBorrowAge(member.request().keys())) {
       return false;
     }
     Lane own = new Lane(nearestShard(), List.of());
     own.reservation = reservation;
-    List<Member<?>> alone = new ArrayList<>(List.of(member));
+    List<BatchMember<?>> alone = new ArrayList<>(List.of(member));
     own.executor
         .shard()
         .loop()
@@ -160,7 +160,7 @@ public final class BatchScheduler {
   }
 
   /** Such a reader joins no lane, so it waits for no other transaction of this node. */
-  private boolean tryWithoutLocks(Member<?> member) {
+  private boolean tryWithoutLocks(BatchMember<?> member) {
     RequestShard shard = nearestShard().shard();
     UnlockedReads reads = Objects.requireNonNull(readers.get(shard));
     if (!reads.mayTake(member.request())) {
@@ -174,19 +174,19 @@ public final class BatchScheduler {
     return true;
   }
 
-  private void lockForReader(RequestShard shard, Member<?> member) {
+  private void lockForReader(RequestShard shard, BatchMember<?> member) {
     if (!tryEnqueue(member, true)) {
       shard.metrics().busy.inc();
       member.fail(shard, TOO_MANY);
     }
   }
 
-  private void resume(Member<?> member) {
+  private void resume(BatchMember<?> member) {
     tryEnqueue(member, false);
   }
 
   /** Returns false if the member is new, and too many are waiting. */
-  private boolean tryEnqueue(Member<?> member, boolean isNew) {
+  private boolean tryEnqueue(BatchMember<?> member, boolean isNew) {
     if (parked.tryJoin(member) || tryRunReserved(member)) {
       return true;
     }
@@ -250,17 +250,17 @@ public final class BatchScheduler {
     }
   }
 
-  private void startNext(Lane lane, List<Member<?>> deferred, long faultNanos) {
-    List<Member<?>> members = takeBatch(lane, deferred);
+  private void startNext(Lane lane, List<BatchMember<?>> deferred, long faultNanos) {
+    List<BatchMember<?>> members = takeBatch(lane, deferred);
     if (!members.isEmpty()) {
       new Batch(lane.executor, members, faultNanos, lane).start();
     }
   }
 
-  private synchronized List<Member<?>> takeBatch(Lane lane, List<Member<?>> deferred) {
+  private synchronized List<BatchMember<?>> takeBatch(Lane lane, List<BatchMember<?>> deferred) {
     lane.keys.forEach(key -> lanes.remove(key, lane));
     lane.keys = new ArrayList<>();
-    List<Member<?>> members = new ArrayList<>(deferred);
+    List<BatchMember<?>> members = new ArrayList<>(deferred);
     deferred.forEach(member -> lane.keys.addAll(member.request().keys()));
     // What was too much together gets no further company.
     lane.isClosed = !deferred.isEmpty();
@@ -272,8 +272,8 @@ public final class BatchScheduler {
   }
 
   /** Further keys would cost a round trip, and wound the batches that wait at other nodes. */
-  private synchronized List<Member<?>> takeLatecomers(Lane lane, int most, Set<Key> loaded) {
-    List<Member<?>> members = new ArrayList<>(0);
+  private synchronized List<BatchMember<?>> takeLatecomers(Lane lane, int most, Set<Key> loaded) {
+    List<BatchMember<?>> members = new ArrayList<>(0);
     while (hasRoomForNext(lane)
         && members.size() < most
         && loaded.containsAll(lane.waiting.element().request().keys())) {
@@ -286,8 +286,8 @@ public final class BatchScheduler {
     return !lane.isClosed && !lane.waiting.isEmpty() && lane.keys.size() < MAX_KEYS;
   }
 
-  private Member<?> takeNext(Lane lane) {
-    Member<?> member = lane.waiting.remove();
+  private BatchMember<?> takeNext(Lane lane) {
+    BatchMember<?> member = lane.waiting.remove();
     waiting--;
     lane.keys.addAll(member.request().keys());
     return member;

@@ -2,8 +2,8 @@ package io.cartwheel.cluster.coordinate.transaction.execute.schedule;
 
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.coordinate.transaction.execute.context.BatchMember;
 import io.cartwheel.cluster.coordinate.transaction.execute.context.ExecutorShard;
-import io.cartwheel.cluster.coordinate.transaction.execute.context.Member;
 import io.cartwheel.cluster.coordinate.transaction.execute.load.ParallelLocks;
 import io.cartwheel.cluster.coordinate.transaction.execute.schedule.SharedBatch.Part;
 import io.cartwheel.cluster.request.TransactionRequest;
@@ -76,7 +76,7 @@ final class BatchSharing {
   private void startGathered() {
     List<Supplier<Part>> all = List.copyOf(gathered);
     gathered.clear();
-    boolean mayShare = (all.size() > 1 || shard.ring().isOutside()) && partsToRunAlone == 0;
+    boolean mayShare = (all.size() > 1 || shard.role().savesPackets()) && partsToRunAlone == 0;
     Map<Route, List<Part>> byRoute = new LinkedHashMap<>();
     for (Supplier<Part> next : all) {
       Part part = next.get();
@@ -120,10 +120,10 @@ final class BatchSharing {
    * Null unless all members are short transactions on a few keys, which are likely to be locked at
    * once.
    */
-  private @Nullable Route routeOf(List<Member<?>> members) {
+  private @Nullable Route routeOf(List<BatchMember<?>> members) {
     int w = members.get(0).request().w();
     Set<Key> keys = new LinkedHashSet<>();
-    for (Member<?> member : members) {
+    for (BatchMember<?> member : members) {
       TransactionRequest<?> request = member.request();
       if (request.keys().isEmpty()
           || request.keys().size() > MAX_KEYS
@@ -186,7 +186,7 @@ final class BatchSharing {
   /** A member with many keys counts as several, so that the record still fits one chunk. */
   private static int weightOf(Part part) {
     int weight = 0;
-    for (Member<?> member : part.members()) {
+    for (BatchMember<?> member : part.members()) {
       weight += Math.ceilDiv(member.request().keys().size(), TransactionRequest.MAX_SHARED_KEYS);
     }
     return weight;

@@ -5,7 +5,7 @@ import io.cartwheel.cluster.coordinate.operation.CoordinatorSettings;
 import io.cartwheel.cluster.coordinate.operation.FallbackRule;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
-import io.cartwheel.cluster.coordinate.transaction.execute.context.Member;
+import io.cartwheel.cluster.coordinate.transaction.execute.context.BatchMember;
 import io.cartwheel.cluster.environment.Backoff;
 import io.cartwheel.cluster.request.TransactionRequest;
 import io.cartwheel.cluster.ring.Key;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * all threads.
  */
 final class ParkedTransactions {
-  private final Consumer<Member<?>> resume;
+  private final Consumer<BatchMember<?>> resume;
 
   /** Looked up by key only, never iterated over. */
   private final Map<Key, Watch> watches = new HashMap<>();
@@ -37,14 +37,14 @@ final class ParkedTransactions {
   /**
    * @param resume takes a member whose key is no longer blocked, and which has its permit again
    */
-  ParkedTransactions(Consumer<Member<?>> resume) {
+  ParkedTransactions(Consumer<BatchMember<?>> resume) {
     this.resume = resume;
   }
 
   /**
    * Parks a member that has declared a key which is known to be blocked; returns whether it has.
    */
-  boolean tryJoin(Member<?> member) {
+  boolean tryJoin(BatchMember<?> member) {
     Watch watch = count == 0 ? null : watchOf(member.request().keys());
     if (watch != null) {
       watch.shard.loop().execute(() -> park(watch.shard, member, watch.key));
@@ -57,7 +57,7 @@ final class ParkedTransactions {
   }
 
   /** On the shard's loop. */
-  void park(RequestShard shard, Member<?> member, Key key) {
+  void park(RequestShard shard, BatchMember<?> member, Key key) {
     member.request().permit().release();
     if (!member.request().awaitsBlockedKeys()) {
       member.fail(shard, TransactionRequest.BLOCKED);
@@ -67,7 +67,7 @@ final class ParkedTransactions {
   }
 
   /** Returns false if the missing owners may only have stalled. */
-  private static boolean refuseInMinority(RequestShard shard, Member<?> member, Key key) {
+  private static boolean refuseInMinority(RequestShard shard, BatchMember<?> member, Key key) {
     KeyReplicas replicas = KeyReplicas.of(shard.ring(), key);
     AttemptResult refusal =
         FallbackRule.forLock(shard, replicas)
@@ -78,7 +78,7 @@ final class ParkedTransactions {
     return refusal != null;
   }
 
-  private synchronized boolean tryAdd(RequestShard shard, Member<?> member, Key key) {
+  private synchronized boolean tryAdd(RequestShard shard, BatchMember<?> member, Key key) {
     if (count >= shard.settings().limits().requestsInFlight()) {
       return false;
     }
@@ -88,8 +88,8 @@ final class ParkedTransactions {
   }
 
   /** Takes members out of a watch, which ends with its last one. On the watch's loop. */
-  private synchronized List<Member<?>> remove(Watch watch, Predicate<Member<?>> which) {
-    List<Member<?>> removed = new ArrayList<>();
+  private synchronized List<BatchMember<?>> remove(Watch watch, Predicate<BatchMember<?>> which) {
+    List<BatchMember<?>> removed = new ArrayList<>();
     watch.members.removeIf(member -> which.test(member) && removed.add(member));
     count -= removed.size();
     if (watch.members.isEmpty()) {
@@ -99,7 +99,7 @@ final class ParkedTransactions {
     return removed;
   }
 
-  private static void refuse(RequestShard shard, Member<?> member) {
+  private static void refuse(RequestShard shard, BatchMember<?> member) {
     member.fail(shard, shard.failureOf(AttemptResult.BLOCKED, member.arrivalNanos(), false));
   }
 
@@ -107,7 +107,7 @@ final class ParkedTransactions {
   private final class Watch {
     private final RequestShard shard;
     private final Key key;
-    private final List<Member<?>> members = new ArrayList<>();
+    private final List<BatchMember<?>> members = new ArrayList<>();
     private int probes;
 
     /** Since when too few owners are reachable, by the machine's clock. */
@@ -149,7 +149,7 @@ final class ParkedTransactions {
       Quorum quorum = replicas.policy().lock();
       boolean haveFailed = rule.refusalOfMinority(replicas.owners(), quorum) != null;
       boolean mayHaveStalled = rule.isAwaitingOwners(replicas.owners(), quorum);
-      for (Member<?> member :
+      for (BatchMember<?> member :
           remove(this, one -> haveFailed || (!mayHaveStalled && isOutOfPatience(one)))) {
         member.fail(shard, shard.failureOf(minority, member.arrivalNanos(), false));
       }
@@ -158,15 +158,16 @@ final class ParkedTransactions {
       }
     }
 
-    private boolean isOutOfPatience(Member<?> member) {
+    private boolean isOutOfPatience(BatchMember<?> member) {
       return shard
           .time()
           .isOutOfPatience(Math.max(minorityNanos, member.arrivalNanos()), Batch.PATIENCE);
     }
 
     private void onProbed(boolean isBlocked) {
-      Predicate<Member<?>> isOverdue = member -> !shard.time().mayAwaitLock(member.arrivalNanos());
-      for (Member<?> member : remove(this, isBlocked ? isOverdue : any -> true)) {
+      Predicate<BatchMember<?>> isOverdue =
+          member -> !shard.time().mayAwaitLock(member.arrivalNanos());
+      for (BatchMember<?> member : remove(this, isBlocked ? isOverdue : any -> true)) {
         if (isOverdue.test(member)) {
           refuse(shard, member);
         } else {

@@ -6,8 +6,8 @@ import io.cartwheel.cluster.coordinate.transaction.execute.attempt.AttemptListen
 import io.cartwheel.cluster.coordinate.transaction.execute.attempt.AttemptPlan;
 import io.cartwheel.cluster.coordinate.transaction.execute.attempt.BatchAttempt;
 import io.cartwheel.cluster.coordinate.transaction.execute.context.Abort;
+import io.cartwheel.cluster.coordinate.transaction.execute.context.BatchMember;
 import io.cartwheel.cluster.coordinate.transaction.execute.context.ExecutorShard;
-import io.cartwheel.cluster.coordinate.transaction.execute.context.Member;
 import io.cartwheel.cluster.ring.Key;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class SharedBatch extends Operation implements AttemptListener {
   /** The transactions that would otherwise form one batch. */
-  record Part(List<Member<?>> members, Batch.Listener lane) {
+  record Part(List<BatchMember<?>> members, Batch.Listener lane) {
     boolean declaresAny(Predicate<Key> which) {
       return members.stream().anyMatch(member -> member.request().keys().stream().anyMatch(which));
     }
@@ -54,7 +54,7 @@ final class SharedBatch extends Operation implements AttemptListener {
   }
 
   void start() {
-    List<Member<?>> members = new ArrayList<>();
+    List<BatchMember<?>> members = new ArrayList<>();
     parts.forEach(part -> members.addAll(part.members));
     AttemptPlan plan =
         new AttemptPlan(
@@ -69,7 +69,7 @@ final class SharedBatch extends Operation implements AttemptListener {
   }
 
   @Override
-  public List<Member<?>> admitLatecomers(Set<Key> loaded) {
+  public List<BatchMember<?>> admitLatecomers(Set<Key> loaded) {
     return List.of();
   }
 
@@ -80,8 +80,8 @@ final class SharedBatch extends Operation implements AttemptListener {
 
   /** A part leaves as a whole, which keeps the order of its members. */
   @Override
-  public List<Member<?>> dismiss(Predicate<Key> isLeftBehind) {
-    List<Member<?>> dismissed = new ArrayList<>(0);
+  public List<BatchMember<?>> dismiss(Predicate<Key> isLeftBehind) {
+    List<BatchMember<?>> dismissed = new ArrayList<>(0);
     for (Part part : List.copyOf(parts)) {
       if (part.declaresAny(isLeftBehind)) {
         parts.remove(part);
@@ -106,21 +106,21 @@ final class SharedBatch extends Operation implements AttemptListener {
   }
 
   @Override
-  public void onAborted(Abort why, @Nullable Member<?> running) {
+  public void onAborted(Abort why, @Nullable BatchMember<?> running) {
     shard.metrics().transactions.splitBatches.inc();
     onSplit.run();
     if (why.key() != null) {
       executor.contention().onConflict(List.of(why.key()), shard.time().machineNanos());
     }
     for (Part part : parts) {
-      part.members.removeIf(Member::isAnswered);
+      part.members.removeIf(BatchMember::isAnswered);
       part.lane.onEnded(part.members, Batch.NO_FAULT);
     }
     end();
   }
 
   @Override
-  public void runAgain(Member<?> member) {
+  public void runAgain(BatchMember<?> member) {
     parts.get(0).lane.runAgain(member);
   }
 

@@ -4,8 +4,8 @@ import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.read.bulk.SkippedKeys;
 import io.cartwheel.cluster.coordinate.transaction.execute.attempt.UnlockedAttempt;
+import io.cartwheel.cluster.coordinate.transaction.execute.context.BatchMember;
 import io.cartwheel.cluster.coordinate.transaction.execute.context.ExecutorShard;
-import io.cartwheel.cluster.coordinate.transaction.execute.context.Member;
 import io.cartwheel.cluster.request.TransactionRequest;
 import io.cartwheel.cluster.ring.Key;
 import java.util.List;
@@ -30,10 +30,10 @@ final class UnlockedReads {
 
   private final ExecutorShard executor;
   private final RequestShard shard;
-  private final Consumer<Member<?>> lockingPath;
+  private final Consumer<BatchMember<?>> lockingPath;
   private final SkippedKeys skipped = new SkippedKeys();
 
-  UnlockedReads(ExecutorShard executor, Consumer<Member<?>> lockingPath) {
+  UnlockedReads(ExecutorShard executor, Consumer<BatchMember<?>> lockingPath) {
     this.executor = executor;
     this.shard = executor.shard();
     this.lockingPath = lockingPath;
@@ -53,7 +53,7 @@ final class UnlockedReads {
     return request.keys().isEmpty() ? Key.EMPTY : request.keys().get(0);
   }
 
-  void submit(Member<?> member) {
+  void submit(BatchMember<?> member) {
     List<Key> keys = member.request().keys();
     long nowNanos = shard.time().machineNanos();
     boolean isSkipped = keys.isEmpty() && skipped.contains(Key.EMPTY, nowNanos);
@@ -68,11 +68,12 @@ final class UnlockedReads {
     }
   }
 
-  private void attempt(Member<?> member, int number) {
+  private void attempt(BatchMember<?> member, int number) {
     new UnlockedAttempt(executor, member, (why, key) -> onFailed(member, number, why, key)).start();
   }
 
-  private void onFailed(Member<?> member, int number, UnlockedAttempt.Why why, @Nullable Key key) {
+  private void onFailed(
+      BatchMember<?> member, int number, UnlockedAttempt.Why why, @Nullable Key key) {
     boolean isConflict = why == UnlockedAttempt.Why.CONFLICT;
     if (isConflict) {
       shard.metrics().transactions.staleReads.inc();

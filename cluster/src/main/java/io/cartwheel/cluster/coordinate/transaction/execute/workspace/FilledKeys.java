@@ -29,7 +29,7 @@ public final class FilledKeys {
    */
   private record Filled(WorkspaceKey key, long untilMicros) {
     boolean isAwaited() {
-      return key.awaitedSinceMicros() <= untilMicros;
+      return key.lock().awaitedSinceMicros() <= untilMicros;
     }
   }
 
@@ -94,7 +94,7 @@ public final class FilledKeys {
     long untilMicros = 0;
     Map<Key, NodeName> lines = new LinkedHashMap<>(0);
     for (Filled one : filled) {
-      NodeName owner = one.key.awaitedAt();
+      NodeName owner = one.key.lock().awaitedAt();
       if (owner != null && one.isAwaited()) {
         lines.put(one.key.key(), owner);
         untilMicros = Math.max(untilMicros, one.untilMicros);

@@ -4,8 +4,8 @@ import io.cartwheel.cluster.collection.Excerpt;
 import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.collection.PackBase;
 import io.cartwheel.cluster.coordinate.transaction.execute.context.Abort;
+import io.cartwheel.cluster.coordinate.transaction.execute.context.BatchMember;
 import io.cartwheel.cluster.coordinate.transaction.execute.context.ExecutorMemory;
-import io.cartwheel.cluster.coordinate.transaction.execute.context.Member;
 import io.cartwheel.cluster.coordinate.transaction.execute.context.Turns;
 import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.message.FetchMessages.Content;
@@ -371,7 +371,7 @@ public final class Workspace {
 
   /** A command reads the key, which is loaded. */
   public void onUsed(WorkspaceKey locked) {
-    if (locked.isLeftBehind()) {
+    if (locked.lock().isLeftBehind()) {
       // The members that declare the key have left, but SORT, for one, finds further keys.
       abort(Abort.of(Abort.Cause.RERUN));
     }
@@ -408,14 +408,14 @@ public final class Workspace {
   /** The keys whose locks the commit has to end. */
   public List<WorkspaceKey> lockedKeys() {
     List<WorkspaceKey> locked = new ArrayList<>(keys.values());
-    locked.removeIf(key -> !key.mayBeLocked());
+    locked.removeIf(key -> !key.lock().mayBeLocked());
     return locked;
   }
 
   /** Hands over its keyspace events and the members' messages, once all of them have run. */
-  public Publication beginPublication(RequestEvents listeners, List<Member<?>> members) {
+  public Publication beginPublication(RequestEvents listeners, List<BatchMember<?>> members) {
     List<Publication.Messages> messages = new ArrayList<>();
-    for (Member<?> member : members) {
+    for (BatchMember<?> member : members) {
       Publication.Messages own = member.takeMessages(listeners);
       if (own != null) {
         messages.add(own);

@@ -49,6 +49,7 @@ public final class WorkspaceKey {
     BULK_READ
   }
 
+  private final LockProgress lock = new LockProgress();
   private KeyReplicas replicas;
   private NodeName coordinator;
   private Source source;
@@ -73,18 +74,12 @@ public final class WorkspaceKey {
 
   private boolean isDigestKnown;
   private @Nullable Dot unconfirmedDot;
-  private boolean mayBeLocked;
+
   private boolean isUsed;
   private long loadedMillis;
   private boolean isValueOmitted;
   private boolean missesWholeValue;
   private boolean isLockedEverywhere;
-  private boolean isLeftBehind;
-
-  /** The owner at which clients are blocked on the key; null unless a lock's reply has said so. */
-  private @Nullable NodeName awaitedAt;
-
-  private long awaitedSinceMicros = Long.MAX_VALUE;
 
   /** Null unless the copy's value is read in parts. */
   private @Nullable FetchedBlocks blocks;
@@ -121,6 +116,10 @@ public final class WorkspaceKey {
 
   public NodeName coordinator() {
     return coordinator;
+  }
+
+  public LockProgress lock() {
+    return lock;
   }
 
   public Source source() {
@@ -223,41 +222,10 @@ public final class WorkspaceKey {
     return isAdded;
   }
 
-  public void onLockAsked() {
-    mayBeLocked = true;
-  }
-
-  public void onAwaitedAt(NodeName owner, long sinceMicros) {
-    awaitedSinceMicros = Math.min(awaitedSinceMicros, sinceMicros);
-    awaitedAt = awaitedAt == null || owner.equals(coordinator) ? owner : awaitedAt;
-  }
-
-  /** When its oldest blocked client arrived; the greatest time if it has none. */
-  long awaitedSinceMicros() {
-    return awaitedSinceMicros;
-  }
-
-  public @Nullable NodeName awaitedAt() {
-    return awaitedAt;
-  }
-
   /** Whether the key lived at this time, before the attempt's changes. */
   public boolean existedAt(long millis) {
     Row head = copy().originalHead();
     return Reading.of(head, replicas.keyspace().showsNewest(head.hasTokenWrite()), millis).exists();
-  }
-
-  public boolean mayBeLocked() {
-    return mayBeLocked;
-  }
-
-  /** An owner has not confirmed its lock, so no member of its shared batch may use it. */
-  public void leaveBehind() {
-    isLeftBehind = true;
-  }
-
-  public boolean isLeftBehind() {
-    return isLeftBehind;
   }
 
   /** An owner has locked the key, so a copy with another digest would fail its validation. */
