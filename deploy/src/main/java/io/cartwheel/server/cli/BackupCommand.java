@@ -91,7 +91,9 @@ final class BackupCommand implements Callable<Integer> {
   @Option(
       names = "--point-before",
       paramLabel = "TIME",
-      description = "Save the latest recovery point from before this time, into an empty place.")
+      description =
+          "Save the latest recovery point from before this time, into an empty place. The"
+              + " users, libraries and scripts in it are those of the present.")
   private @Nullable String pointBefore;
 
   @Option(

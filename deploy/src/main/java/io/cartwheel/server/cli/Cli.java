@@ -207,8 +207,8 @@ public final class Cli {
     return subcommand.getClass().getAnnotation(Command.class);
   }
 
-  /** The model of all commands, for help, the man page and completion. */
-  private CommandLine everything() {
+  /** The model of all commands, for help, the man page, completion and the manual. */
+  CommandLine everything() {
     CommandSpec root = CommandSpec.create().name("cartwheel");
     root.addOption(
         OptionSpec.builder("--version")
@@ -254,7 +254,7 @@ public final class Cli {
   }
 
   /** Whether the command has {@link NodeOptions}. */
-  private static boolean connects(CommandSpec command) {
+  static boolean connects(CommandSpec command) {
     return command.optionsMap().containsKey("--host");
   }
 

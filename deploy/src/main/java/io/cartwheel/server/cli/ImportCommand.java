@@ -50,9 +50,8 @@ final class ImportCommand implements Callable<Integer> {
       paramLabel = "SOURCE",
       description =
           "An RDB file, an append-only file or directory, or redis://[user:password@]host:port"
-              + " (rediss:// for TLS). Or status or stop, for a running import; resume, to"
-              + " follow a source that has lost its keys, and delete them here too; or verify, which"
-              + " compares all keys with that import's source, or with a URL after it.")
+              + " (rediss:// for TLS). For a Redis Cluster, name any node; every slot must have a"
+              + " master. Or one of the actions below.")
   private List<String> words = new ArrayList<>();
 
   @Mixin private NodeOptions node = new NodeOptions();
@@ -60,7 +59,9 @@ final class ImportCommand implements Callable<Integer> {
 
   @Option(
       names = "--dry-run",
-      description = "Write nothing; show types, sizes, and what will not fit.")
+      description =
+          "Write nothing; show types, sizes, and what will not fit. It looks for no"
+              + " conflicts, and reads a running source by SCAN.")
   private boolean isDryRun;
 
   @Option(
@@ -73,7 +74,9 @@ final class ImportCommand implements Callable<Integer> {
   @Option(
       names = "--psync-command",
       paramLabel = "NAME",
-      description = "The source's name for PSYNC, if it has renamed that command.")
+      description =
+          "The source's name for PSYNC, if a service such as ElastiCache offers it under"
+              + " another. Redis's rename-command does not preserve PSYNC.")
   private @Nullable String psyncCommand;
 
   @Option(
@@ -91,7 +94,9 @@ final class ImportCommand implements Callable<Integer> {
 
   @Option(
       names = "--detach",
-      description = "Return once the import has started, and do not watch it.")
+      description =
+          "Return once the import has started. It runs in the cluster either way, so Ctrl-C"
+              + " only stops watching.")
   private boolean detaches;
 
   @Option(

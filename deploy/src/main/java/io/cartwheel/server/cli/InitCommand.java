@@ -64,8 +64,9 @@ final class InitCommand implements Callable<Integer> {
       names = "--gateways",
       paramLabel = "HOST,...",
       description =
-          "Machines of the applications, each as HOST or HOST:PORT. The port, 6379 by default, is"
-              + " on loopback. Default: one folder, any-gateway, for all of them.")
+          "Machines of the applications, each as HOST or HOST:PORT; they may also be"
+              + " members. The port, 6379 by default, is on loopback. Default: one folder,"
+              + " any-gateway, for all of them.")
   private List<String> gateways = new ArrayList<>();
 
   @Option(names = "--out", paramLabel = "DIR", description = "Directory for the folders.")
@@ -92,21 +93,27 @@ final class InitCommand implements Callable<Integer> {
   @Option(
       names = "--consistency",
       paramLabel = "LEVEL",
-      description = "eventual, transactional or linearizable. Default: transactional.")
+      description =
+          "Level of the keys that no other option covers: eventual, transactional or"
+              + " linearizable. Default: transactional.")
   private String consistency = Consistency.TRANSACTIONAL.word();
 
   @Option(
       names = "--fsync",
       paramLabel = "MODE",
       description =
-          "always, or everysec, which is faster but loses the last second if several machines lose power at once. Default: always.")
+          "always, or everysec, which is faster but loses the last second if several"
+              + " machines lose power at once. Default: always, but everysec for the prefixes of"
+              + " --cache and --eventual.")
   private String fsync = "always";
 
   @Option(
       names = "--cache",
       paramLabel = "PREFIX=SIZE",
       description =
-          "Evict keys with this prefix above this size per member, as in cache:=2gb. Repeatable.")
+          "Evict keys with this prefix above this size per member, as in cache:=2gb. A"
+              + " cache is eventual, so a counter in it can get an error when a member fails."
+              + " Repeatable.")
   private List<String> caches = new ArrayList<>();
 
   @Option(

@@ -49,7 +49,9 @@ final class MigrationOptions {
   @Option(
       names = "--exclude",
       paramLabel = "PATTERN",
-      description = "Leave out the keys that match, on both sides; can be repeated.")
+      description =
+          "Leave out the keys that match; can be repeated. They are not copied, compared or"
+              + " deleted on either side.")
   private List<String> excluded = new ArrayList<>();
 
   @Option(
@@ -57,7 +59,9 @@ final class MigrationOptions {
       paramLabel = "N",
       split = ",",
       converter = Natural.class,
-      description = "Only this database; can be repeated. Default: all, or the one in the URL.")
+      description =
+          "Only this database; can be repeated. Keys keep their database number. Default:"
+              + " all, or the one in the URL.")
   private List<Integer> databases = new ArrayList<>();
 
   @Option(
@@ -70,7 +74,9 @@ final class MigrationOptions {
 
   @Option(
       names = "--delete-extra",
-      description = "Delete the target's selected keys that the source does not have.")
+      description =
+          "Delete the target's selected keys that the source does not have, whoever wrote"
+              + " them.")
   private boolean deletesExtra;
 
   @Option(
@@ -78,7 +84,8 @@ final class MigrationOptions {
       paramLabel = "KEYS",
       converter = Natural.class,
       description =
-          "Read at most so many keys per second; 0 for no limit. Default: 0, but 10000 to verify.")
+          "Read at most so many keys per second, in the first copy or to verify; 0 for no"
+              + " limit. Default: 0, but 10000 to verify.")
   private @Nullable Integer keysPerSecond;
 
   @Option(
@@ -99,13 +106,13 @@ final class MigrationOptions {
   @Option(
       names = "--redis-cert",
       paramLabel = "FILE",
-      description = "Client certificate for a rediss:// URL.")
+      description = "Client certificate for a rediss:// URL. Redis demands one by default.")
   private @Nullable String certificateFile;
 
   @Option(
       names = "--redis-key",
       paramLabel = "FILE",
-      description = "That certificate's key. Default: the same file.")
+      description = "That certificate's unencrypted key. Default: the same file.")
   private @Nullable String keyFile;
 
   static final class Natural extends WholeNumber {

@@ -50,7 +50,13 @@ import picocli.CommandLine.TypeConversionException;
       "cartwheel restore PLACE [ID] [OPTION...]",
       "       cartwheel restore --point-before TIME [OPTION...]"
     },
-    description = {"Load a backup into a running cluster of any size.", NodeOptions.PASSWORD_HELP})
+    description = {
+      "Load a backup into a running cluster of any size.",
+      "Without --merge, --overwrite or --replace, it refuses a target that has any of"
+          + " the selected keys. It overwrites libraries, keyspaces and users of the same"
+          + " name, except as --also says.",
+      NodeOptions.PASSWORD_HELP
+    })
 final class RestoreCommand implements Callable<Integer> {
   /** For how long it waits for a backup under way to end, or for a member to return. */
   private static final Duration POINT_PATIENCE = Duration.ofSeconds(20);
@@ -86,27 +92,36 @@ final class RestoreCommand implements Callable<Integer> {
       names = "--before",
       paramLabel = "TIME",
       description =
-          "Take the latest backup from before this time, such as " + TimeText.EXAMPLES + ".")
+          "Take the latest backup from before this time, such as "
+              + TimeText.EXAMPLES
+              + ". It also takes the times that date and journalctl print. A time without a zone"
+              + " is refused if local time and UTC select different backups.")
   private @Nullable String before;
 
   @Option(
       names = "--point-before",
       paramLabel = "TIME",
       description =
-          "In place of a backup, take the keys of the cluster's latest recovery point from before this time.")
+          "In place of a backup, take the keys of the cluster's latest recovery point from"
+              + " before this time. It changes no user, library or keyspace, and does not go with"
+              + " --part.")
   private @Nullable String pointBefore;
 
   @Option(
       names = "--prefix",
       paramLabel = "TEXT",
-      description = "Only the keys that begin with this, and nothing but keys.")
+      description =
+          "Only the keys that begin with this, and nothing but keys. It is plain text, not"
+              + " a pattern.")
   private String prefix = "";
 
   // --key is the private key of a client certificate, as in redis-cli.
   @Option(
       names = "--key-name",
       paramLabel = "NAME",
-      description = "Only the key with exactly this name, in each selected database.")
+      description =
+          "Only the key with exactly this name, in each selected database. It reads only"
+              + " the segments around the key, whereas --prefix reads the whole backup.")
   private List<String> keyNames = new ArrayList<>();
 
   @Option(
@@ -122,7 +137,8 @@ final class RestoreCommand implements Callable<Integer> {
       paramLabel = "N",
       converter = MigrationOptions.Natural.class,
       description =
-          "Write the keys of one database (--db; default: 0) into this one, beside the live keys.")
+          "Write the keys of one database (--db; default: 0) into this one, beside the live"
+              + " keys. The other options then apply to this database, and so do its keyspaces.")
   private @Nullable Integer intoDatabase;
 
   @Option(
@@ -131,18 +147,32 @@ final class RestoreCommand implements Callable<Integer> {
           "Take the latest backup even if it has under half the keys of the last good one.")
   private boolean acceptsDrop;
 
-  @Option(names = "--merge", description = "Keep what the target has, and add what it lacks.")
+  @Option(
+      names = "--merge",
+      description =
+          "Keep the target's keys, users, libraries and keyspaces, and add those that it"
+              + " lacks. The elements of a key that both have are not combined.")
   private boolean merges;
 
   @Option(
       names = "--overwrite",
-      description = "Replace the keys that the backup has, and leave all others.")
+      description =
+          "Replace the keys that the backup has, and leave all others. A key that has"
+              + " expired since the backup leaves the live one alone.")
   private boolean overwrites;
 
-  @Option(names = "--replace", description = "Delete the target's selected keys first.")
+  @Option(
+      names = "--replace",
+      description =
+          "First delete the target's selected keys, and its libraries. Users and keyspaces"
+              + " that the backup lacks stay.")
   private boolean replaces;
 
-  @Option(names = "--resume", description = "Continue the target's interrupted restore, if any.")
+  @Option(
+      names = "--resume",
+      description =
+          "Continue the target's interrupted restore, if any, from any machine. Give the"
+              + " same backup and selection; the target has stored the other options.")
   private boolean resumes;
 
   @Option(
@@ -150,7 +180,10 @@ final class RestoreCommand implements Callable<Integer> {
       paramLabel = "I/N",
       converter = PartName.class,
       description =
-          "Restore part I of N. Run all N at once, on any machines; each ends when all are complete.")
+          "Restore part I of N, where N is at most "
+              + MAX_PARTS
+              + ". Run all N at once, on any machines;"
+              + " each ends when all are complete.")
   private RingPart part = RingPart.WHOLE;
 
   @Option(
@@ -174,13 +207,16 @@ final class RestoreCommand implements Callable<Integer> {
   @Option(
       names = "--skip-unfit",
       description =
-          "With --replace or --overwrite, go on although some keys are beyond the target's limits.")
+          "With --replace or --overwrite, go on without the keys that are beyond the"
+              + " target's limits. --replace still deletes them in the target.")
   private boolean skipsUnfit;
 
   @Option(
       names = "--dry-run",
       description =
-          "Write nothing; check that the backup is whole and fits the target, count the keys that would change, and list the changes of users, functions and keyspaces.")
+          "Write nothing; check that the backup is whole and fits the target, count the"
+              + " keys that would change, and list the changes of users, functions and keyspaces."
+              + " The exit code is 1 if anything does not fit.")
   private boolean isDryRun;
 
   @Mixin private final BackupOutput output = new BackupOutput();
