@@ -238,7 +238,8 @@ public final class OwnerChoice {
     return true;
   }
 
-  private boolean isPrompt(NodeName owner) {
+  /** Whether an owner can be expected to answer at once. */
+  public boolean isPrompt(NodeName owner) {
     return health.isReachable(owner)
         && !health.isLagging(owner)
         && !health.isImpaired(owner)
@@ -246,18 +247,6 @@ public final class OwnerChoice {
   }
 
   // Replicas to read from.
-
-  /**
-   * The owners that a bulk read may ask, as a bit for each one's place: those that can be expected
-   * to answer at once. That read has a slower path behind it, so it waits for no other.
-   */
-  public long promptPlaces(Owners owners) {
-    long places = 0;
-    for (int i = 0; i < owners.copies(); i++) {
-      places |= isPrompt(owners.committed().get(i)) ? 1L << i : 0;
-    }
-    return places;
-  }
 
   /**
    * The order in which a lock or a scan asks replicas: this node, the other owners, the lagging

@@ -40,6 +40,7 @@ final class Round extends Operation {
   private static final long MAX_UNCHANGED_NANOS =
       TimeUnit.MILLISECONDS.toNanos(BulkReadMessages.UNCHANGED_MILLIS * 3 / 4);
 
+  private final PromptOwners prompt;
   private final List<Read> reads = new ArrayList<>();
 
   /** Lets the readers of a hot key share one read. Never iterated over. */
@@ -57,8 +58,9 @@ final class Round extends Operation {
 
   private boolean isHedged;
 
-  Round(RequestShard shard) {
+  Round(RequestShard shard, PromptOwners prompt) {
     super(shard);
+    this.prompt = prompt;
     askedNanos = shard.time().exactMachineNanos();
   }
 
@@ -152,7 +154,7 @@ final class Round extends Operation {
         inSync |= shard.reports().isCurrent(owners.partition(), owner) ? 1L << place : 0;
         preferred |= asking == Asking.FEWEST_NODES && unsentTo(owner) != null ? 1L << place : 0;
       }
-      tally.start(shard.choice().promptPlaces(owners), inSync, preferred, this);
+      tally.start(prompt.placesAmong(owners), inSync, preferred, this);
       finishIfDecided();
     }
 
