@@ -76,7 +76,7 @@ heap_mib() {
   if [[ $flags =~ \ MaxHeapSize\ +=\ ([0-9]+) ]]; then echo $((BASH_REMATCH[1] >> 20)); else echo 0; fi
 }
 
-# Sets collector to the options of a server's garbage collector. the README of cluster.memory has the reasons.
+# Sets collector to the options of a server's garbage collector. The README of cluster.memory has the reasons.
 choose_collector() {
   local heap option
   heap="$(heap_mib)"
