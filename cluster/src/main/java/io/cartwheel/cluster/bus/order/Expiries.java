@@ -13,8 +13,7 @@ import io.cartwheel.cluster.version.Row;
 /**
  * Publishes the {@code expired} events of one shard's keys. A replica may have missed a renewal, so
  * its own row only raises the question. The answer comes from the key's owners ({@link
- * ExpiryChecks}), or from a write that has found the key expired. See {@code this package's
- * README}.
+ * ExpiryChecks}), or from a write that has found the key expired. See this package's README.
  *
  * <p>An expired value stays in its row for some seconds. Its event is remembered until the value is
  * removed or overwritten, so that this change does not publish it again. If there is no memory left

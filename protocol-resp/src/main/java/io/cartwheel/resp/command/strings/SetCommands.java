@@ -67,7 +67,7 @@ final class SetCommands {
             .tips("request_policy:multi_shard", "response_policy:all_succeeded")
             .complexity("O(N), N the number of keys")
             .arguments("key value [key value ...]")
-            .build("Sets the values of several keys; atomic within one slot.", SetCommands::mset),
+            .build("Sets the values of several keys.", SetCommands::mset),
         command("msetnx", -3, "string", "1.0.1")
             .flags("write", "denyoom")
             .keys(1, -1, 2, "OW", "insert")
