@@ -11,6 +11,9 @@ import java.util.stream.IntStream;
  * Decides for how long a node that has just started leaves its writes to other coordinators. It is
  * slow while it scans its rows and takes its hints with cold caches. A quorum can do without a slow
  * replica, but every write waits for a slow coordinator.
+ *
+ * <p>The warm-up waits at most a minute for missed writes. There is none if a keyspace cannot do
+ * without one of its owners: with R or W equal to N, or with W = 1.
  */
 public record WarmUp(Ring ring, Disk disk, HashRoots roots, PeerReports reports) {
   /** A node with fewer stored bytes scans them too quickly for a drain to pay. */
