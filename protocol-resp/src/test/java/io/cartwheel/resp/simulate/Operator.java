@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** Changes the ring and the consistency level while faults go on, and repeats what they undo. */
 final class Operator {
   private static final long POLL_MILLIS = 50;
+  private static final int GATEWAY_POLLS = 30;
 
   /** A time in which the keys were linearizable. */
   static final class Period {
@@ -101,6 +102,7 @@ final class Operator {
     isRemoving = dies && mayLoseDisk();
     Status way = isRemoving ? Status.GONE : Status.LEAVING;
     boolean retires = victim.autoJoins && !isRemoving;
+    int[] gatewayPolls = {GATEWAY_POLLS};
     simulation.log(() -> victim + " is to be " + way);
     if (isRemoving) {
       retire(victim);
@@ -119,6 +121,8 @@ final class Operator {
               }
               return isSettledAs(victim, Status.GONE);
             },
+            // The gateway that has taken its place serves some clients.
+            () -> isRemoving || --gatewayPolls[0] <= 0,
             () -> {
               if (simulation.setup.hasAny(Fault.LEAVE)) {
                 if (admitVictim(victim) != victim) {
@@ -127,6 +131,9 @@ final class Operator {
                 // For its clients, and the transactions that it executes, this is a kill.
                 simulation.timeline.open(Fault.KILL).hit(List.of(victim)).closeOnRecovery();
                 victim.isJoining = true;
+              }
+              if (victim.isSuccessor()) {
+                simulation.count("restarts as a gateway");
               }
               simulation.log(() -> victim + " starts again, " + (retires ? "as it is" : "empty"));
               retire(victim);
