@@ -51,7 +51,7 @@ public final class NodeSecurity implements AutoCloseable {
   /** The files and what was loaded from them are null if the node has no certificate. */
   private record State(
       SecuritySettings settings, @Nullable TlsFiles files, TlsFiles.@Nullable Loaded loaded) {
-    public PeerSecurity forPeers() {
+    PeerSecurity forPeers() {
       TlsContext tls =
           loaded != null && loaded.context().hasAuthorities() ? loaded.context() : null;
       return new PeerSecurity(settings.secrets(), tls, settings.requiresPeerTls());
