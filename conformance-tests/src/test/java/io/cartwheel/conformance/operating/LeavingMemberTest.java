@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.conformance.backup.BackupTool;
 import io.cartwheel.conformance.kit.Await;
 import io.cartwheel.conformance.kit.RawClient;
 import io.cartwheel.conformance.kit.TestCluster;
@@ -23,12 +24,15 @@ class LeavingMemberTest {
       assertEquals("+OK", leaver.ask("CONFIG", "SET", "timeout", "777"));
       try (RawClient worker = leaver.connect(120_000)) {
         worker.send("BRPOP", "jobs", "0");
-        Await.until("the leave begins", 60_000, () -> leaver.ask("RING", "RETIRE").equals("+OK"));
+        Await.until(
+            "the leave is planned",
+            60_000,
+            () -> leaver.ask("RING", "LEAVE", "127.0.0.1:" + leaver.port()).equals("+OK"));
+        BackupTool.succeed("ring", "--port", leaver.port(), "--wait", "commit");
 
         assertTrue(worker.isClosedByServer());
       }
 
-      // The port has stayed open, so this connection waits for the gateway.
       try (RawClient client = leaver.connect(120_000)) {
         assertContains("this is a gateway", client.ask("RING", "DRAIN"));
         assertContains("777", client.ask("CONFIG", "GET", "timeout"));

@@ -6,7 +6,9 @@ import io.cartwheel.server.client.OutdatedNodeException;
 import io.cartwheel.server.client.Replies;
 import io.cartwheel.server.client.StopRefusal;
 import io.cartwheel.server.support.UserError;
+import java.io.EOFException;
 import java.io.IOException;
+import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -162,7 +164,7 @@ final class RingCommand implements Callable<Integer> {
       if (action().equals("keyspace")) {
         awaitKeyspaces(client);
       }
-      awaitMoves(client);
+      awaitMovesAcrossLeave(client);
     }
   }
 
@@ -255,6 +257,17 @@ final class RingCommand implements Callable<Integer> {
       }
       before = news;
       LockSupport.parkNanos(POLL_NANOS);
+    }
+  }
+
+  /** A node that leaves closes its connections once, and goes on as a gateway. */
+  private void awaitMovesAcrossLeave(NodeClient client) throws IOException {
+    try {
+      awaitMoves(client);
+    } catch (EOFException | SocketException closed) {
+      try (NodeClient again = node.connect()) {
+        awaitMoves(again);
+      }
     }
   }
 

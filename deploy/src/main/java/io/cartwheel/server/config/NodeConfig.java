@@ -39,6 +39,9 @@ public final class NodeConfig implements ServerConfig {
   private final int clientLimit;
   private final Map<String, String> changed = new TreeMap<>();
 
+  /** The unsaved changes of the node that this one has followed within its process. */
+  private final Map<String, String> takenOver = new TreeMap<>();
+
   private final LiveNumbers numbers;
 
   private volatile AclSettings acl;
@@ -366,14 +369,12 @@ public final class NodeConfig implements ServerConfig {
             password)) {
       return "Rewriting config file: requirepass is not UTF-8, which the file is";
     }
-    Map<String, String> kept = changes();
-    if (!passwordChanged) {
-      kept.remove("requirepass");
-    }
+    Map<String, String> kept = unsaved();
     try {
       ConfigFile.rewrite(file, kept);
       // Saved once, so that no later call replaces a newer password that has been installed.
       passwordChanged = false;
+      takenOver.remove("requirepass");
       savedEvents = kept.get(InheritedSettings.EVENTS);
       security.savedSecret().refresh();
       return null;
@@ -384,16 +385,28 @@ public final class NodeConfig implements ServerConfig {
 
   /** The settings with what CONFIG SET has changed, for a successor within this process. */
   public synchronized Settings present() {
-    return settings.with(changes());
+    return settings
+        .with(unsaved())
+        .with("requirepass", new String(password, StandardCharsets.UTF_8));
   }
 
-  private Map<String, String> changes() {
-    Map<String, String> kept = new TreeMap<>(changed);
-    kept.keySet().retainAll(LiveSettings.ALL);
+  /** What CONFIG REWRITE would write. */
+  public synchronized Map<String, String> unsaved() {
+    Map<String, String> kept = new TreeMap<>(takenOver);
+    kept.putAll(changed);
+    kept.keySet()
+        .removeIf(name -> !LiveSettings.ALL.contains(name) && !takenOver.containsKey(name));
     kept.putAll(security.settings().changes());
     kept.computeIfPresent("client-output-buffer-limit", (name, value) -> outputLimits.toString());
-    kept.put("requirepass", new String(password, StandardCharsets.UTF_8));
+    if (passwordChanged) {
+      kept.put("requirepass", new String(password, StandardCharsets.UTF_8));
+    }
     return kept;
+  }
+
+  /** These changes are in the settings already, but not in their file. */
+  public synchronized void takeOver(Map<String, String> unsaved) {
+    takenOver.putAll(unsaved);
   }
 
   @Override

@@ -120,7 +120,7 @@ public final class Server implements AutoCloseable {
       Settings given, String file, Supplier<Map<String, String>> atNextStart) {
     try {
       return launch(
-          new Succession(given, null, List.of()),
+          Succession.first(given),
           new Host(file, atNextStart, () -> false, ProcessExit::fail, () -> {}));
     } catch (StorageException e) {
       throw new UserError(UserError.OTHER, String.valueOf(e.getMessage()));
@@ -193,7 +193,7 @@ public final class Server implements AutoCloseable {
                   memory,
                   role.site(security.forPeers())));
     } catch (LeftRingException e) {
-      return launch(new Succession(settings, e.seat(), start.ports()), host);
+      return launch(new Succession(settings, start.unsaved(), e.seat(), start.ports()), host);
     } catch (StartRefusedException e) {
       throw new UserError(UserError.OTHER, String.valueOf(e.getMessage()));
     } catch (Io.UnavailableException e) {
@@ -213,6 +213,7 @@ public final class Server implements AutoCloseable {
     try {
       role.beforeStart();
       NodeConfig config = config(settings, file, files, security, node.ring().admin().keyspaces());
+      config.takeOver(start.unsaved());
       configured.set(config);
       node.limitTransfers(config::transferMaxRate);
       SecretGuard guard = new SecretGuard(settings, security, node.ring());
@@ -357,11 +358,18 @@ public final class Server implements AutoCloseable {
     stop(role::close);
   }
 
-  /** Stops a member whose leave is due. Its clients are drained, and find its ports still open. */
-  Succession closeToLeave() throws IOException {
+  /**
+   * Stops a member whose leave is due. Its clients are drained, and find its ports still open.
+   *
+   * @return null if it has been stopped already
+   */
+  synchronized @Nullable Succession closeToLeave() throws IOException {
+    if (closed.get()) {
+      return null;
+    }
     List<InheritedSocket> ports = InheritedSocket.keepOpen(faces.resp.listeners());
     stop(RespServer::dismissAndClose);
-    return new Succession(config.present(), node.formerSeat(), ports);
+    return new Succession(config.present(), config.unsaved(), node.formerSeat(), ports);
   }
 
   private synchronized void stop(Consumer<RespServer> sendClientsAway) {

@@ -10,11 +10,16 @@ import java.util.function.LongSupplier;
  * Gives up on a clean stop that has ceased to make progress. It counts ticks instead of reading a
  * clock, so a pause of the whole process is no stall.
  */
-final class StopWatchdog {
+final class StopWatchdog implements AutoCloseable {
   private final LongSupplier progress;
   private final long limitSeconds;
   private final Runnable onStalled;
   private final AtomicLong stalledSeconds = new AtomicLong();
+
+  /** Two threads, because asking a stuck engine for its progress may block too. */
+  private final ScheduledExecutorService timer =
+      Executors.newScheduledThreadPool(2, task -> new Thread(task, "stop-watchdog"));
+
   private long lastProgress;
 
   /**
@@ -26,11 +31,8 @@ final class StopWatchdog {
     this.onStalled = onStalled;
   }
 
-  /** Watches until the process has ended. */
+  /** Watches until it is closed, or the process has ended. */
   void start() {
-    // Two threads, because asking a stuck engine for its progress may block too.
-    ScheduledExecutorService timer =
-        Executors.newScheduledThreadPool(2, task -> new Thread(task, "stop-watchdog"));
     timer.scheduleWithFixedDelay(this::sample, 0, 1, TimeUnit.SECONDS);
     timer.scheduleWithFixedDelay(this::tick, 1, 1, TimeUnit.SECONDS);
   }
@@ -47,5 +49,10 @@ final class StopWatchdog {
     if (stalledSeconds.incrementAndGet() == limitSeconds) {
       onStalled.run();
     }
+  }
+
+  @Override
+  public void close() {
+    timer.shutdownNow();
   }
 }

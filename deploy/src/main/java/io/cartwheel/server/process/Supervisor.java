@@ -46,7 +46,7 @@ public final class Supervisor {
   private final SettingsWatch watch;
   private volatile @Nullable Server server;
 
-  /** Once set, every further node of this process is a gateway. */
+  /** Null unless the node is the gateway of a member that has left. */
   private @Nullable FormerSeat former;
 
   private volatile boolean closed;
@@ -72,10 +72,11 @@ public final class Supervisor {
    * @throws UserError as {@link Server#launch}, or if the damage needs an operator
    */
   public synchronized void start(Settings present) {
-    start(present, List.of());
+    start(Succession.first(present));
   }
 
-  private void start(Settings present, List<InheritedSocket> ports) {
+  private void start(Succession next) {
+    Settings present = next.settings();
     stallLimitSeconds =
         STALL_SECONDS + TimeUnit.MILLISECONDS.toSeconds(present.number("request-timeout"));
     while (server == null && !closed) {
@@ -83,7 +84,7 @@ public final class Supervisor {
       try {
         server =
             Server.launch(
-                new Succession(present, former, ports),
+                next,
                 new Server.Host(
                     file,
                     atNextStart,
@@ -116,10 +117,17 @@ public final class Supervisor {
     }
     try {
       log.info("leaving the ring: draining the clients, and restarting");
-      Succession next = leaving.closeToLeave();
+      Succession next;
+      try (StopWatchdog watchdog = watchdogOf(leaving)) {
+        watchdog.start();
+        next = leaving.closeToLeave();
+      }
+      if (next == null) {
+        return;
+      }
       server = null;
       former = next.seat();
-      start(next.settings(), next.ports());
+      start(next);
       for (InheritedSocket port : next.ports()) {
         port.close();
       }
@@ -171,7 +179,9 @@ public final class Supervisor {
       if (!needsOnlyRestart(cause)) {
         salvage.mend(cause);
       }
-      start(settings.get());
+      // A seat in a cluster that has been replaced means nothing.
+      former = cause instanceof ClusterReplacedException ? null : former;
+      start(new Succession(settings.get(), Map.of(), former, List.of()));
     } catch (RuntimeException | Error e) { // The edge of the thread.
       ProcessExit.fail(e);
     }
@@ -189,7 +199,7 @@ public final class Supervisor {
       return;
     }
     try {
-      new StopWatchdog(running::stopProgress, stallLimitSeconds, this::onStopStalled).start();
+      watchdogOf(running).start();
       running.close();
       if (STOP_CODE != null) {
         ProcessExit.halt(STOP_CODE);
@@ -197,6 +207,10 @@ public final class Supervisor {
     } catch (RuntimeException | Error e) { // The edge of the thread.
       ProcessExit.fail(e);
     }
+  }
+
+  private StopWatchdog watchdogOf(Server stopping) {
+    return new StopWatchdog(stopping::stopProgress, stallLimitSeconds, this::onStopStalled);
   }
 
   private void onStopStalled() {

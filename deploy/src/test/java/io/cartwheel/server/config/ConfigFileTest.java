@@ -3,6 +3,7 @@ package io.cartwheel.server.config;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -30,6 +31,19 @@ class ConfigFileTest {
     ConfigFile.rewrite(
         link, Map.of("timeout", "5"), parent -> synced.add(read(parent.resolve("a.conf"))));
     assertEquals(List.of(Map.of("timeout", "5")), synced);
+  }
+
+  @Test
+  void changesOfAMemberThatHasLeft_areSavedByItsGateway() throws IOException {
+    Path file = Files.createFile(directory.resolve("a.conf"));
+    NodeConfig member = NodeConfigs.of(new Settings(Map.of()), file, 100);
+    assertNull(member.set(Map.of("timeout", "5", "requirepass", "new")));
+
+    NodeConfig gateway = NodeConfigs.of(member.present(), file, 100);
+    gateway.takeOver(member.unsaved());
+
+    assertNull(gateway.rewrite());
+    assertEquals(Map.of("timeout", "5", "requirepass", "new"), read(file));
   }
 
   @Test

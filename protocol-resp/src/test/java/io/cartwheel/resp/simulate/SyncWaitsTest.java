@@ -68,7 +68,8 @@ class SyncWaitsTest extends GatewayFixture {
         "HGETALL hash",
         "LRANGE list 0 -1",
         "EXISTS string hash",
-        "MGET string none"
+        "MGET string none",
+        "KEYS str*"
       })
   void read_waitsForNoSyncOfOtherKeys(String read) {
     for (int i = 0; i < 8; i++) {
