@@ -147,7 +147,6 @@ class ArchitectureTest {
             "GatewayRules",
             "GrantedLeases",
             "Handshake",
-            "InfoSections",
             "Machines",
             "Members",
             "MembershipEvents",

@@ -68,8 +68,7 @@ class SyncWaitsTest extends GatewayFixture {
         "HGETALL hash",
         "LRANGE list 0 -1",
         "EXISTS string hash",
-        "MGET string none",
-        "KEYS str*"
+        "MGET string none"
       })
   void read_waitsForNoSyncOfOtherKeys(String read) {
     for (int i = 0; i < 8; i++) {
@@ -82,6 +81,23 @@ class SyncWaitsTest extends GatewayFixture {
       InlineClient reader = at(node);
       long millis = millisOf(() -> assertFalse(reader.send(read).reply().startsWith("-")));
       assertTrue(millis < SYNC_MILLIS / 4, millis + " ms at " + node.name);
+    }
+  }
+
+  /** Its own reads of the disk take as long as a sync here. */
+  @Test
+  void scan_waitsForNoSyncOfKeysWithoutItsPrefix() {
+    InlineClient reader = at(gateway).expect("KEYS str*", "*1");
+    long idleMillis = millisOf(() -> reader.expect("KEYS str*", "*1"));
+
+    for (int startMillis = 0; startMillis < 2 * SYNC_MILLIS; startMillis += 10) {
+      for (int i = 0; i < 8; i++) {
+        at(gateway).send("SET key" + i + " " + startMillis);
+      }
+      pass(startMillis);
+      long millis = millisOf(() -> reader.expect("KEYS str*", "*1"));
+      assertTrue(millis < idleMillis + SYNC_MILLIS / 8, millis + " ms after " + startMillis);
+      pass(5 * SYNC_MILLIS);
     }
   }
 }
