@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.kit;
 
+import com.codahale.metrics.Counter;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.environment.Clock;
@@ -378,9 +379,9 @@ public abstract class SimulatedMachine<D extends SimulatedDisk> {
     action.accept(control);
   }
 
-  /** A counter of its latest process. */
+  /** 0 if its latest process has no such counter. */
   public long count(String metric) {
-    return metrics.counter(metric).getCount();
+    return metrics.getMetrics().get(metric) instanceof Counter counter ? counter.getCount() : 0;
   }
 
   /** A counter of all its processes together. */

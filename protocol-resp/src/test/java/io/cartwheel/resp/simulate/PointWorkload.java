@@ -63,8 +63,7 @@ final class PointWorkload implements Workload {
   }
 
   private void take() {
-    List<SimulatedNode> running =
-        simulation.nodes.stream().filter(SimulatedNode::isServing).toList();
+    List<SimulatedNode> running = servingMembers();
     for (SimulatedNode member : running) {
       if (enabled.add(member.process().node())) {
         member.process().node().keepRecoveryPoints(MAX_PAUSE_MILLIS);
@@ -84,14 +83,19 @@ final class PointWorkload implements Workload {
                 reason -> simulation.count("recovery points that were skipped")));
   }
 
+  private List<SimulatedNode> servingMembers() {
+    return simulation.nodes.stream()
+        .filter(node -> node.isServing() && !node.isSuccessor())
+        .toList();
+  }
+
   @Override
   public void check() {
     for (Taken one : taken) {
       Map<NodeName, Set<String>> keys = new TreeMap<>();
-      for (SimulatedNode member : simulation.nodes) {
-        if (member.isServing()
-            && member.admin().points().list().stream()
-                .anyMatch(point -> point.id() == one.point.id())) {
+      for (SimulatedNode member : servingMembers()) {
+        if (member.admin().points().list().stream()
+            .anyMatch(point -> point.id() == one.point.id())) {
           keys.put(new NodeName(member.name), keysOf(simulation, member, one.point));
         }
       }
