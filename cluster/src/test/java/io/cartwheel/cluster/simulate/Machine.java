@@ -165,6 +165,7 @@ final class Machine extends SimulatedMachine<LoggedDisk> {
    */
   boolean saysItIsCurrent(String key) {
     return takesRequests()
+        && !isSuccessor()
         && !isPaused()
         && !around.plan.has(Fault.STALLED_ENGINE)
         && !around.plan.has(Fault.HELD_TURN)
@@ -254,6 +255,10 @@ final class Machine extends SimulatedMachine<LoggedDisk> {
         engine,
         task -> io(present, task));
     Node started = node;
+    if (isSuccessor()) {
+      started.start();
+      return;
+    }
     for (int shard = 0; shard < loops.size(); shard++) {
       new SwapOracle(this, shard, loops.get(shard), around).start();
     }

@@ -88,7 +88,7 @@ final class Merges implements VirtualNetwork.Observer {
 
   private void check(NodeName at, Sent asked, KeyedRow merge) {
     String key = History.text(merge.entry().key());
-    int node = Integer.parseInt(at.value().substring(1));
+    int node = ObservedRing.number(at);
     Row row = disks.row(node, key);
     // The answer may wait for the disk until the row has gone and another is there.
     boolean hasLetGo = letGo.getOrDefault(node + " " + key, 0) > asked.number;

@@ -82,9 +82,9 @@ final class ObservedRing {
         && (known == null || known.of(partitionOf(key), copies).include(new NodeName("n" + node)));
   }
 
-  /** The index of a node's machine, which a gateway shares with a member. */
+  /** The index of a node's machine. A member shares it with a gateway, and with its successor. */
   static int number(NodeName name) {
-    return Integer.parseInt(name.value().substring(1));
+    return Integer.parseInt(name.value().substring(1).split("-")[0]);
   }
 
   private int partitionOf(String key) {

@@ -19,7 +19,6 @@ import io.cartwheel.cluster.stream.StreamMeter;
 import io.cartwheel.cluster.transport.frame.TransportMetrics;
 import io.cartwheel.cluster.transport.tls.TlsMetrics;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /** All metrics of a node. */
@@ -105,7 +104,7 @@ public final class NodeMetrics {
 
   /** Registers zeros for all that only a member measures; once a gateway's parts are assembled. */
   public static void registerZerosOfReplica(MetricRegistry registry) {
-    Set<String> own = Set.of(NOT_CURRENT, UNSCANNED, WITHOUT_VOTE, SALVAGES);
+    List<String> own = List.of(NOT_CURRENT, UNSCANNED, WITHOUT_VOTE, SALVAGES);
     Stream.of(
             OWN.stream().filter(metric -> own.contains(metric.name())).toList(),
             StorageMetrics.ALL,
