@@ -242,11 +242,15 @@ public final class RecordDelivery extends Operation {
       }
     }
 
-    /** A partition's first owner counts its keys, so it gets the rows at once. */
+    /**
+     * A partition's first owner counts its keys, so it gets the rows at once. So does every owner
+     * of a patched string: if another node's patch arrived first, it would pull the whole string.
+     */
     private boolean mayWait(NodeName to, BulkMessages.Part part) {
       return merges.leaveOut(to)
           && shard.role().savesPackets()
           && shard.health().isWhole()
+          && part.slice().rows().stream().allMatch(row -> row.patch() == null)
           && !shard.ring().owners(part.partition()).committed().getFirst().equals(to);
     }
 

@@ -81,6 +81,7 @@ final class BasePulls {
     private int openCalls;
     private boolean isReading;
     private boolean hasAskedPeers;
+    private boolean hasRereadOwnRow;
     private boolean isAnyUnheard;
 
     Pull(Waiting request) {
@@ -127,9 +128,18 @@ final class BasePulls {
           return;
         }
       } else if (includesPatched(read.row()) || patch.baseIn(read.row()) != null) {
-        sources.add(from);
+        addSource(from);
       }
       advance();
+    }
+
+    /** A patch that has only been overtaken has arrived here by the time that a peer answers. */
+    private void addSource(NodeName node) {
+      if (hasAskedPeers && !hasRereadOwnRow) {
+        hasRereadOwnRow = true;
+        sources.add(shard.self());
+      }
+      sources.add(node);
     }
 
     private void advance() {
