@@ -43,6 +43,7 @@ final class Machine extends SimulatedMachine<LoggedDisk> {
   private static final int SHORT_STEP_DELAY_MILLIS = 500;
 
   private static final int IO_MILLIS = 2;
+  private static final int DRAIN_MILLIS = 50;
 
   /** What a process needs to know of the rest. */
   record Surroundings(
@@ -122,12 +123,13 @@ final class Machine extends SimulatedMachine<LoggedDisk> {
 
   /**
    * Whether a client may ask it: it runs, and nobody has told it to stop. Where nodes come and go,
-   * it must have been in the ring.
+   * it must have been in the ring, and the successor of a member must have its lease.
    */
   @Override
   public boolean takesRequests() {
     return node != null
         && !stopping
+        && (!isSuccessor() || node.ring().state().unreadyReason() == null)
         && (!around.plan.has(Fault.MOVED) || node.ring().ownership() != null);
   }
 
@@ -263,7 +265,7 @@ final class Machine extends SimulatedMachine<LoggedDisk> {
       new SwapOracle(this, shard, loops.get(shard), around).start();
     }
     started.start();
-    if (around.plan.gateways() > 0) {
+    if (around.plan.gateways() > 0 || around.plan.has(Fault.MOVED)) {
       // A member's front end would do this, and a gateway waits for it.
       started.ring().offerToGateways(new ClientSettings(new TreeMap<>(), new byte[0]));
     }
@@ -489,6 +491,13 @@ final class Machine extends SimulatedMachine<LoggedDisk> {
         kill();
       }
     });
+  }
+
+  /** A member that leaves sends its clients away, and lets their requests end. */
+  @Override
+  protected void drainClients(Runnable then) {
+    stopping = true;
+    control.schedule(DRAIN_MILLIS, then);
   }
 
   /** What should be gone once all is quiet, in words; null where nothing is left. */
