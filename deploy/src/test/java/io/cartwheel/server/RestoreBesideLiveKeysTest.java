@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.server.backup.Forecast;
 import io.cartwheel.server.backup.Repository;
 import io.cartwheel.server.backup.RestoreJob;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -134,6 +136,28 @@ class RestoreBesideLiveKeysTest extends BackupFixture {
       Files.write(file, new byte[intact.length]);
       assertFails("is damaged; nothing was restored", () -> filesToRestore(node, "key7", only()));
       Files.write(file, intact);
+    }
+  }
+
+  @Test
+  void oneKey_beforeACutThatTheSizeHasForced_isFound() throws Exception {
+    RedisConnection node = node();
+    // A key of this size is followed by a cut only if the lower 20 bits of its hash are small.
+    List<String> keys =
+        IntStream.range(0, 100)
+            .mapToObj(i -> "{tag}" + i)
+            .filter(key -> (new Key(bytes(key)).hash() & 1 << 19) != 0)
+            .limit(16)
+            .toList();
+    for (String key : keys) {
+      node.call("SET", key, "v".repeat(300_000));
+    }
+    assertEquals(2, create(node).segments());
+    run(node, "FLUSHALL");
+
+    for (String key : keys) {
+      filesToRestore(node, key, only());
+      assertEquals("300000", ask(node, "STRLEN " + key), key);
     }
   }
 

@@ -18,6 +18,11 @@ record Segment(Boundary start, int contentBytes, List<Chunk> chunks) {
    */
   record Boundary(long position, long hash) {
     static final Boundary FIRST = new Boundary(0, 0);
+
+    /** A cut that the size forces moves with each change before it, so it is named by counting. */
+    Boundary nextForced() {
+      return new Boundary(position, hash + 1);
+    }
   }
 
   static long bytesOf(List<Chunk> chunks) {

@@ -39,8 +39,20 @@ record SegmentRange(long first, long end) {
   private static SegmentRange between(long first, long last, Manifest manifest, ChunkStore chunks)
       throws IOException {
     return new SegmentRange(
-        Math.max(0, countBefore(first, manifest, chunks) - 1),
+        firstThatMayHold(first, manifest, chunks),
         last == -1 ? manifest.segments() : countBefore(last + 1, manifest, chunks));
+  }
+
+  /** A forced cut has the position of the cut before it, although it may lie within a later key. */
+  private static long firstThatMayHold(long position, Manifest manifest, ChunkStore chunks)
+      throws IOException {
+    long index = Math.max(0, countBefore(position, manifest, chunks) - 1);
+    while (index > 0
+        && manifest.format() > 1
+        && at(index, manifest).start().equals(at(index - 1, manifest).start().nextForced())) {
+      index--;
+    }
+    return index;
   }
 
   /** How many segments begin before a position; a binary search. */
@@ -61,14 +73,18 @@ record SegmentRange(long first, long end) {
 
   /** A manifest of format 1 has no positions, so the segment itself is read. */
   private static long startOf(long index, Manifest manifest, ChunkStore chunks) throws IOException {
+    Segment segment = at(index, manifest);
+    return manifest.format() == 1
+        ? StoredPart.read(new ByteReader(chunks.get(segment.chunks()))).toKey().position()
+        : segment.start().position();
+  }
+
+  private static Segment at(long index, Manifest manifest) throws IOException {
     try (Manifest.Segments segments = manifest.openSegments()) {
       for (long skipped = 0; segments.hasNext() && skipped < index; skipped++) {
         segments.next();
       }
-      Segment segment = segments.peek();
-      return manifest.format() == 1
-          ? StoredPart.read(new ByteReader(chunks.get(segment.chunks()))).toKey().position()
-          : segment.start().position();
+      return segments.peek();
     }
   }
 
