@@ -53,7 +53,8 @@ final class VersionOracle {
   /** Even after a loss of power, no older build may open what the node stores now. */
   private static void checkIsFenced(Machine machine, int version, String how) {
     int required = synced(machine).required();
-    if (!machine.build.contains(version) || required < version) {
+    // The successor of a member is a gateway, and stores nothing on the machine's disk.
+    if (!machine.build.contains(version) || (required < version && !machine.isSuccessor())) {
       throw new Violation(
           "%s %s version %d; its disk requires %d"
               .formatted(describe(machine), how, version, required));
