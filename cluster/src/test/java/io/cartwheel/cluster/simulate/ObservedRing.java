@@ -84,7 +84,7 @@ final class ObservedRing {
 
   /** The index of a node's machine. A member shares it with a gateway, and with its successor. */
   static int number(NodeName name) {
-    return Integer.parseInt(name.value().substring(1).split("-")[0]);
+    return Integer.parseInt(name.value().substring(1).replaceFirst("-.*", ""));
   }
 
   private int partitionOf(String key) {
