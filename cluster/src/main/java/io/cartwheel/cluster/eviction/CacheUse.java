@@ -33,7 +33,7 @@ class CacheUse {
     limitBytes = maxBytes;
   }
 
-  /** From any thread. */
+  /** The cache's {@code max-size}, which any thread may read. */
   final long limitBytes() {
     return limitBytes;
   }
@@ -43,7 +43,7 @@ class CacheUse {
     return 0;
   }
 
-  /** By what share of the limit writers have outrun this node's eviction. */
+  /** The excess that this node has not yet evicted, as a share of the limit. */
   double measureOverrun() {
     return 0;
   }

@@ -93,7 +93,7 @@ public record NodeBudgets(
     return limits.waitingBytes() / 64;
   }
 
-  /** For remembering the uses and evictions of cached keys. */
+  /** The bytes in which a node remembers the uses and evictions of cached keys. */
   public static long ofCachePolicy(NodeSettings.Limits limits) {
     return limits.rowCacheBytes() / 16;
   }

@@ -84,7 +84,7 @@ public interface NodeParts {
     return 0;
   }
 
-  /** From now on nothing is committed; from any thread. */
+  /** Stops all further commits. Any thread may call it. */
   default void halt() {}
 
   /** Runs the action on an I/O thread once no salvaged rows are missing. */

@@ -36,7 +36,7 @@ final class Acceptor implements AcceptorHandshake.Host {
 
   /** The transport around it. */
   interface Host {
-    /** With the present secrets and certificates. */
+    /** The handshake that uses the current secrets and certificates. */
     Handshake handshake();
 
     boolean isClosed();

@@ -19,7 +19,7 @@ record Succession(
     Map<String, String> unsaved,
     @Nullable FormerSeat seat,
     List<InheritedSocket> ports) {
-  /** For a node that follows no other. */
+  /** The succession of a process's first node, which inherits only the settings. */
   static Succession first(Settings settings) {
     return new Succession(settings, Map.of(), null, List.of());
   }
